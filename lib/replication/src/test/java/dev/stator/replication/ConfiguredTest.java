@@ -31,7 +31,7 @@ class ConfiguredTest {
   void everyEntryThatNamesTheVotersIsToldInOrderAndAgainOnReplay() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
       cluster.log("n1").campaign();
-      cluster.put("before");
+      cluster.putOnAll("before");
       var joining = cluster.newPeer("n4");
       cluster.start(joining, List.of());
       var leaver = cluster.awaitServing().equals("n3") ? "n2" : "n3";

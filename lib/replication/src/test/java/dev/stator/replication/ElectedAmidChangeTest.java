@@ -42,7 +42,7 @@ class ElectedAmidChangeTest {
         new LoopbackCluster(dir, 4, false).electionTimeout(ELECTION_TIMEOUT).startAll()) {
       cluster.log("n1").campaign();
       var leader = cluster.awaitServing();
-      cluster.put("before");
+      cluster.putOnAll("before");
       var others = cluster.peers().stream().filter(peer -> !peer.id().equals(leader)).toList();
       var heir = others.getFirst().id();
       var staying =
@@ -82,7 +82,7 @@ class ElectedAmidChangeTest {
   void whoHasNotHeardOfItsVoteGivesIt(boolean copied) throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
       cluster.log("n1").campaign();
-      cluster.put("before");
+      cluster.putOnAll("before");
       if (copied) {
         restart(cluster, cluster.peers()); // no log begins with the first entry any more
       }
@@ -119,7 +119,7 @@ class ElectedAmidChangeTest {
         cluster.peers().add(cluster.newPeer(id));
       }
       cluster.startAll().log("v1").campaign();
-      cluster.put("before");
+      cluster.putOnAll("before");
       var leader = cluster.awaitServing();
       var others = cluster.peers().stream().filter(peer -> !peer.id().equals(leader)).toList();
       var leaving = others.getFirst();
@@ -154,7 +154,7 @@ class ElectedAmidChangeTest {
     try (var cluster =
         new LoopbackCluster(dir, 4, false).electionTimeout(ELECTION_TIMEOUT).startAll()) {
       cluster.log("n1").campaign();
-      cluster.put("before");
+      cluster.putOnAll("before");
       var leader = cluster.awaitServing();
       var leaving =
           cluster.peers().stream()
@@ -182,9 +182,8 @@ class ElectedAmidChangeTest {
   @Test
   void aVoterThatWasDownDuringAMoveElectsTheNewVoter() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
-      cluster.put("before");
+      cluster.putOnAll("before");
       var absent = peer(cluster, "n2");
-      awaitEntries(cluster, "n2", "before");
       cluster.stop("n2");
       cluster.put("missed");
       var joining = cluster.newPeer("n4");

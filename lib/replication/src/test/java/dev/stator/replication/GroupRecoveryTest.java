@@ -28,7 +28,7 @@ class GroupRecoveryTest {
   @Test
   void theSurvivorCommitsItsWholeLogOnceAndIgnoresAnAbandonedLeader() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
-      cluster.put("committed");
+      cluster.putOnAll("committed");
       String id = cluster.awaitServing();
       var survivor =
           cluster.peers().stream().filter(peer -> peer.id().equals(id)).findFirst().orElseThrow();
@@ -89,7 +89,7 @@ class GroupRecoveryTest {
   @Test
   void aLearnerCanBeTheSurvivor() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
-      cluster.put("committed");
+      cluster.putOnAll("committed");
       var learner = cluster.newPeer("n4");
       cluster.start(learner, List.of());
       // The fifth peer never starts, so the change never gives the learner its vote.

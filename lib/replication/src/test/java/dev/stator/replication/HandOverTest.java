@@ -97,7 +97,7 @@ class HandOverTest {
   @Test
   void aTransferToAnExitedPeerIsRejectedWithoutAnAttempt() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
-      cluster.put("before");
+      cluster.putOnAll("before");
       cluster.stop("n1");
       Await.until(
           "a serving leader to reject the transfer synchronously",

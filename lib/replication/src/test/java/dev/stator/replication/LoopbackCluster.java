@@ -272,6 +272,17 @@ public final class LoopbackCluster implements AutoCloseable {
     }
   }
 
+  /**
+   * Also waits until every running replica has applied the command. Ratis ignores the vote of an
+   * empty log, so a voter that has received nothing cannot help to replace the leader.
+   */
+  public void putOnAll(String command) {
+    put(command);
+    await(
+        "all replicas have " + command,
+        () -> states.values().stream().allMatch(state -> state.entries().contains(command)));
+  }
+
   /** Returns a state that has applied everything committed before this call. */
   private ListState upToDateState() {
     while (true) {

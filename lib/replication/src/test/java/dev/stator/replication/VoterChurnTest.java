@@ -38,7 +38,7 @@ class VoterChurnTest {
       var acknowledged = new ArrayList<String>();
       if (restarted) {
         acknowledged.add("before");
-        cluster.put("before");
+        cluster.putOnAll("before");
         restartAll(cluster);
       }
       var ended = new AtomicBoolean();
@@ -74,7 +74,7 @@ class VoterChurnTest {
   void aVoterThatWasKilledBeforeItLeftComesBack() throws Exception {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
       cluster.log("n1").campaign();
-      cluster.put("first");
+      cluster.putOnAll("first");
       var killed = cluster.peers().getLast();
       var flushed = cluster.state(killed.id()).base(false);
       cluster.put("second");
@@ -125,7 +125,7 @@ class VoterChurnTest {
     try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
       var voters = new ArrayList<>(cluster.peers());
       lead(cluster, voters.getFirst());
-      cluster.put("first");
+      cluster.putOnAll("first");
       var away = voters.getLast();
       cluster.stop(away.id());
       cluster.put("second");
