@@ -209,7 +209,12 @@ class MergeTest extends MergeFixture {
             order(FIRST_JOB, 2, 2, true) instanceof OrderResult.Impossible impossible
                 ? impossible
                 : null);
-    assertEquals("The merge was cancelled.", ended.why());
+    // The leader cancels the merge itself if the order arrives over two seconds after the freeze.
+    var reasons =
+        List.of(
+            "The merge was cancelled.",
+            "The neighbour could not propagate its changes to global indexes.");
+    assertTrue(reasons.contains(ended.why()), ended.why());
     assertAllAre(RIGHT);
     put(RIGHT, "k" + firstRight(), 77);
     define(RIGHT, with(3, Derived.NOTHING));
