@@ -31,7 +31,7 @@ class SimulatedCodeTest {
           "router.support.admission.RequestPermit",
           "rpc.map.PartitionLocationCache",
           "runtime.admission.AdmissionQueue",
-          "runtime.admission.FairLane",
+          "runtime.admission.FairQueue",
           "runtime.admission.InFlightLimit",
           "storage.gsi",
           "storage.merge",

@@ -10,7 +10,7 @@ public interface DataTaskHandler<Q, R> {
 
   /** Chooses how a task yields to requests. Short tasks do not, because writes depend on them. */
   default BackgroundPacer.Work startWork(Q request, BackgroundPacer pacer) {
-    return (type().lane() == TaskType.Lane.BULK ? pacer : BackgroundPacer.idle()).start();
+    return (type().pool() == TaskType.Pool.BULK ? pacer : BackgroundPacer.idle()).start();
   }
 
   /**

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node's tasks on a bounded number of threads for each lane. Thread-safe. */
+/** Runs a node's tasks on a bounded number of threads in each pool. Thread-safe. */
 public final class TaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
 
@@ -49,8 +49,8 @@ public final class TaskRunner implements AutoCloseable {
   private final ArchiveKeys keys;
   private final BackgroundPacer pacer;
   private final Path scratch;
-  private final ThreadPoolExecutor bulkLane;
-  private final ThreadPoolExecutor shortLane;
+  private final ThreadPoolExecutor bulkPool;
+  private final ThreadPoolExecutor shortPool;
   private final AtomicLong requestBytes = new AtomicLong();
   private final AtomicLong started = new AtomicLong();
 
@@ -75,13 +75,13 @@ public final class TaskRunner implements AutoCloseable {
             MemoryBudget.heapBytes() / HEAP_PER_TASK,
             1,
             Runtime.getRuntime().availableProcessors());
-    this.bulkLane = lane("bulk-task-", threads);
-    this.shortLane = lane("short-task-", 2 * threads);
+    this.bulkPool = pool("bulk-task-", threads);
+    this.shortPool = pool("short-task-", 2 * threads);
     deleteTree(scratch);
   }
 
-  private static ThreadPoolExecutor lane(String name, int threads) {
-    var lane =
+  private static ThreadPoolExecutor pool(String name, int threads) {
+    var pool =
         new ThreadPoolExecutor(
             threads,
             threads,
@@ -89,8 +89,8 @@ public final class TaskRunner implements AutoCloseable {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().name(name, 0).daemon().factory());
-    lane.allowCoreThreadTimeOut(true);
-    return lane;
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   public Task submit(String type, byte[] request, String storeId) {
@@ -105,17 +105,17 @@ public final class TaskRunner implements AutoCloseable {
       requestBytes.addAndGet(-request.length);
       return refused(context, "The node has too many tasks.");
     }
-    var lane = handler.type().lane() == TaskType.Lane.BULK ? bulkLane : shortLane;
+    var pool = handler.type().pool() == TaskType.Pool.BULK ? bulkPool : shortPool;
     var future =
         new FutureTask<Outcome>(() -> run(handler, request, storeId, context, directory)) {
           @Override
           protected void done() {
             requestBytes.addAndGet(-request.length);
-            lane.remove(this);
+            pool.remove(this);
           }
         };
     try {
-      lane.execute(future);
+      pool.execute(future);
     } catch (RejectedExecutionException e) {
       return refused(context, "The node is shutting down.");
     }
@@ -170,13 +170,13 @@ public final class TaskRunner implements AutoCloseable {
 
   @Override
   public void close() {
-    var lanes = List.of(bulkLane, shortLane);
-    for (var lane : lanes) {
-      lane.shutdownNow().forEach(queued -> ((Future<?>) queued).cancel(false));
+    var pools = List.of(bulkPool, shortPool);
+    for (var pool : pools) {
+      pool.shutdownNow().forEach(queued -> ((Future<?>) queued).cancel(false));
     }
     try {
-      for (var lane : lanes) {
-        if (!lane.awaitTermination(2, TimeUnit.SECONDS)) {
+      for (var pool : pools) {
+        if (!pool.awaitTermination(2, TimeUnit.SECONDS)) {
           LOG.warn("A task is still running at shutdown");
         }
       }

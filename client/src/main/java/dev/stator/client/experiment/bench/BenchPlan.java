@@ -233,8 +233,8 @@ record BenchPlan(
 
   /** Returns the crew for the initial load and the read-back, which must not be an overload. */
   LoadDriverPool.Crew unmeasuredCrew() {
-    int lanes = burst == null ? connections() : Math.min(connections(), 128 * traffic.drivers());
-    return new LoadDriverPool.Crew(lanes, traffic.drivers(), traffic.seed());
+    int workers = burst == null ? connections() : Math.min(connections(), 128 * traffic.drivers());
+    return new LoadDriverPool.Crew(workers, traffic.drivers(), traffic.seed());
   }
 
   /** Returns whether the options ask for throttling, so that it does not fail the run. */

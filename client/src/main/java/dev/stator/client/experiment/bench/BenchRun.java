@@ -289,7 +289,7 @@ final class BenchRun {
         new CapacityProbe(settings.with(probeRetries, true, null), work, plan.crew(), progress)
             .capacity(burst, plan.timing().warmUp());
     try (var connections = settings.connections()) {
-      connections.open(settings, plan.crew().lanes(), progress);
+      connections.open(settings, plan.crew().workers(), progress);
       long begin = System.nanoTime();
       var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
       var scheduled =

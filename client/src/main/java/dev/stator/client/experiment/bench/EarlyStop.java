@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.bench;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +37,13 @@ final class EarlyStop {
   Work limit(Work work) {
     return new Work() {
       @Override
-      public boolean next(int lane, LaneOperation operation) {
-        return !requested.isDone() && work.next(lane, operation);
+      public boolean next(int worker, WorkerOperation operation) {
+        return !requested.isDone() && work.next(worker, operation);
       }
 
       @Override
-      public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-        work.done(lane, operation, result, answer);
+      public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+        work.done(worker, operation, result, answer);
       }
     };
   }

@@ -2,11 +2,11 @@ package dev.stator.client.experiment.bench;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.client.experiment.result.ResultRecorder;
@@ -53,8 +53,8 @@ final class RecordedWork implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    if (!work.next(lane, operation)) {
+  public boolean next(int worker, WorkerOperation operation) {
+    if (!work.next(worker, operation)) {
       endedNanos.accumulateAndGet(System.nanoTime(), Math::min);
       return false;
     }
@@ -66,7 +66,7 @@ final class RecordedWork implements Work {
   }
 
   /** Returns a request with the operation's table and, if it has only one, its partition key. */
-  private String keyRequest(LaneOperation operation) {
+  private String keyRequest(WorkerOperation operation) {
     var request = JsonNodeFactory.instance.objectNode().put("TableName", table);
     if (operation.op != Op.TRANSACT
         && operation.op != Op.SCAN
@@ -80,8 +80,8 @@ final class RecordedWork implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    work.done(lane, operation, result, answer);
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    work.done(worker, operation, result, answer);
   }
 
   /**

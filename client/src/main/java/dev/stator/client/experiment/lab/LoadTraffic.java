@@ -3,7 +3,6 @@ package dev.stator.client.experiment.lab;
 import dev.stator.client.experiment.bench.check.CounterLedger;
 import dev.stator.client.experiment.bench.driver.DriverSettings;
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Pacer;
@@ -11,6 +10,7 @@ import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.RetryPolicy;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.bench.keys.KeyChooser;
 import dev.stator.client.support.discovery.Routers;
 import java.time.Duration;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Sends a load's requests and its read-back with the benchmark's drivers. */
 final class LoadTraffic {
   private static final int ITEM_BYTES = 200;
-  private static final int LANES_MAX = 128;
-  private static final int FINAL_READ_LANES = 16;
+  private static final int WORKERS_MAX = 128;
+  private static final int FINAL_READ_WORKERS = 16;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
   /** Few attempts, so that an outage shows as errors. Throttled requests are not repeated. */
@@ -46,21 +46,21 @@ final class LoadTraffic {
   }
 
   LoadDriverPool startLoad(LoadSpec spec, BooleanSupplier continues, LongConsumer onWrite) {
-    int lanes = lanes(spec.rate());
-    var work = ledger.track(new Requests(spec, continues), lanes);
-    return start(work, lanes, pacer(spec.rate()), onWrite);
+    int workers = workers(spec.rate());
+    var work = ledger.track(new Requests(spec, continues), workers);
+    return start(work, workers, pacer(spec.rate()), onWrite);
   }
 
   /** Starts reads that verify the writes during the load. They add at most a fifth to its rate. */
   LoadDriverPool startContinuousReadBack(LoadSpec spec, BooleanSupplier continues) {
     int rate = Math.min(spec.rate() / 5, 200);
-    int lanes = Math.ceilDiv(rate, 20);
-    return start(ledger.continuousReadBack(lanes, continues), lanes, pacer(rate), _ -> {});
+    int workers = Math.ceilDiv(rate, 20);
+    return start(ledger.continuousReadBack(workers, continues), workers, pacer(rate), _ -> {});
   }
 
   LoadDriverPool startFinalReadBack(BooleanSupplier continues) {
     return start(
-        ledger.finalReadBack(FINAL_READ_LANES, continues), FINAL_READ_LANES, null, _ -> {});
+        ledger.finalReadBack(FINAL_READ_WORKERS, continues), FINAL_READ_WORKERS, null, _ -> {});
   }
 
   /** Returns the number of the load's successful reads, without the read-back. */
@@ -73,16 +73,17 @@ final class LoadTraffic {
     return lastError;
   }
 
-  /** Each lane takes its next request in advance, so more lanes would delay a stop. */
-  private static int lanes(int rate) {
-    return Math.clamp(rate / 4, 2, LANES_MAX);
+  /** Each worker takes its next request in advance, so more workers would delay a stop. */
+  private static int workers(int rate) {
+    return Math.clamp(rate / 4, 2, WORKERS_MAX);
   }
 
   private static Pacer pacer(int rate) {
     return new Pacer(System.nanoTime(), rate, BACKLOG_MAX.toNanos());
   }
 
-  private LoadDriverPool start(Work work, int lanes, @Nullable Pacer pacer, LongConsumer onWrite) {
+  private LoadDriverPool start(
+      Work work, int workers, @Nullable Pacer pacer, LongConsumer onWrite) {
     var template =
         new RequestTemplate.TemplateSettings(
             routers.first().toString(),
@@ -99,7 +100,7 @@ final class LoadTraffic {
     var settings =
         new DriverSettings(
             routers, template, RETRIES, true, ATTEMPT_TIMEOUT, ATTEMPT_TIMEOUT, pacer);
-    var size = new LoadDriverPool.Crew(lanes, 1, System.nanoTime());
+    var size = new LoadDriverPool.Crew(workers, 1, System.nanoTime());
     return LoadDriverPool.start(settings, work, size, onWrite, Long.MAX_VALUE);
   }
 
@@ -117,7 +118,7 @@ final class LoadTraffic {
     }
 
     @Override
-    public boolean next(int lane, LaneOperation operation) {
+    public boolean next(int worker, WorkerOperation operation) {
       var random = ThreadLocalRandom.current();
       var op = random.nextInt(100) < readPercent ? Op.GET : Op.UPDATE;
       operation.set(op, keys.next(random), ++sequence);
@@ -125,7 +126,7 @@ final class LoadTraffic {
     }
 
     @Override
-    public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+    public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
       if (result == Result.ERROR) {
         lastError = EventLog.shorten(answer.text());
       } else if (result == Result.OK && operation.op == Op.GET) {

@@ -11,10 +11,10 @@ import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Pacer;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
@@ -45,14 +45,14 @@ class BenchRunTest {
   private record CountedWork(Work work, CompletableFuture<Boolean> measuring, AtomicInteger started)
       implements Work {
     @Override
-    public boolean next(int lane, LaneOperation operation) {
+    public boolean next(int worker, WorkerOperation operation) {
       measuring.join();
-      return started.incrementAndGet() <= OPERATIONS && work.next(lane, operation);
+      return started.incrementAndGet() <= OPERATIONS && work.next(worker, operation);
     }
 
     @Override
-    public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-      work.done(lane, operation, result, answer);
+    public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+      work.done(worker, operation, result, answer);
     }
   }
 
@@ -391,7 +391,7 @@ class BenchRunTest {
   }
 
   @Test
-  void lanesOfARouterThatIsGoneGoToTheOther() throws IOException, InterruptedException {
+  void workersOfARouterThatIsGoneGoToTheOther() throws IOException, InterruptedException {
     try (var one = new TinyDynamo(TinyDynamo.Flaw.NONE)) {
       var gone = new HostPort("127.0.0.1", TestPorts.reserve());
       var report = run(List.of(one.address(), gone), "put", "--check");

@@ -3,8 +3,8 @@ package dev.stator.client.experiment.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.bench.workload.Preload;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import java.util.List;
@@ -18,7 +18,7 @@ class LoggedWorkTest {
     var log = new TrafficLog(Set.of());
     var period = log.watch(System.nanoTime(), call -> call.mayUse("Bench"));
     var work = new LoggedWork(new Preload(1, null), "Bench", log);
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     assertTrue(work.next(0, operation));
     Map.of(
             Result.OK,

@@ -24,5 +24,5 @@ public record BulkPutTask(
     long jobNumber,
     int firstObject) {
   public static final TaskType<BulkPutTask, Checkpoint> TYPE =
-      new TaskType<>("bulk-put", TaskType.Lane.BULK, BulkPutTask.class, Checkpoint.class);
+      new TaskType<>("bulk-put", TaskType.Pool.BULK, BulkPutTask.class, Checkpoint.class);
 }

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record MergeChanges(List<FileRef> files, ArchiveKey key, String prefix) {
   public static final TaskType<MergeChanges, Merged> TASK =
-      new TaskType<>("merge-changes", TaskType.Lane.BULK, MergeChanges.class, Merged.class);
+      new TaskType<>("merge-changes", TaskType.Pool.BULK, MergeChanges.class, Merged.class);
 
   private static final int FILES_MAX = 500;
   private static final long FILE_BYTES_MAX = 64 << 20;

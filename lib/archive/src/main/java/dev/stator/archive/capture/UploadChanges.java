@@ -18,7 +18,7 @@ import java.util.List;
 public record UploadChanges(
     long partitionId, FeedSubscription subscription, ArchiveKey key, String prefix) {
   public static final TaskType<UploadChanges, Uploaded> TASK =
-      new TaskType<>("upload-changes", TaskType.Lane.SHORT, UploadChanges.class, Uploaded.class);
+      new TaskType<>("upload-changes", TaskType.Pool.SHORT, UploadChanges.class, Uploaded.class);
 
   /**
    * The files, and the state of the partition that they reach.

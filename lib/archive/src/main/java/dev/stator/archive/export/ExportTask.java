@@ -32,7 +32,7 @@ public record ExportTask(
     @Nullable Bytes filter,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long fileBytes) {
   public static final TaskType<ExportTask, DataFile> TYPE =
-      new TaskType<>("export", TaskType.Lane.BULK, ExportTask.class, DataFile.class);
+      new TaskType<>("export", TaskType.Pool.BULK, ExportTask.class, DataFile.class);
 
   /**
    * A finished data file.

@@ -18,7 +18,7 @@ public record IndexScan(
     LoadTarget table, int indexId, boolean indexRows, KeyRange range, Bytes repairedBuckets) {
   public static final TaskType<IndexScan, Result> TASK =
       new TaskType<>(
-          "scan-index", TaskType.Lane.BULK, IndexScan.class, Result.class, /* usesStore= */ false);
+          "scan-index", TaskType.Pool.BULK, IndexScan.class, Result.class, /* usesStore= */ false);
 
   public IndexScan withRange(KeyRange other) {
     return new IndexScan(table, indexId, indexRows, other, repairedBuckets);

@@ -10,5 +10,5 @@ import dev.stator.model.load.LoadTarget;
  */
 public record LoadCheck(long items) {
   public static final TaskType<LoadTarget, LoadCheck> TASK =
-      new TaskType<>("load-check", TaskType.Lane.SHORT, LoadTarget.class, LoadCheck.class);
+      new TaskType<>("load-check", TaskType.Pool.SHORT, LoadTarget.class, LoadCheck.class);
 }

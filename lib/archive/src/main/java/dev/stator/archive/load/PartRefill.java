@@ -15,5 +15,5 @@ import dev.stator.model.load.LoadTarget;
 public record PartRefill(
     LoadTarget target, SnapshotPart part, KeyRange range, long beforeTerm, long mapVersion) {
   public static final TaskType<PartRefill, PartRestore.Result> TASK =
-      new TaskType<>("refill-part", TaskType.Lane.BULK, PartRefill.class, PartRestore.Result.class);
+      new TaskType<>("refill-part", TaskType.Pool.BULK, PartRefill.class, PartRestore.Result.class);
 }

@@ -14,7 +14,7 @@ import dev.stator.model.key.KeyRange;
 public record CopyChunk(
     long partitionId, int tableId, KeyRange range, ArchiveKey key, String namePrefix) {
   public static final TaskType<CopyChunk, Copied> TASK =
-      new TaskType<>("copy-chunk", TaskType.Lane.BULK, CopyChunk.class, Copied.class);
+      new TaskType<>("copy-chunk", TaskType.Pool.BULK, CopyChunk.class, Copied.class);
 
   /**
    * @param chunk starts where the requested range starts

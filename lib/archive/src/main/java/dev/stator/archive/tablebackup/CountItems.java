@@ -9,5 +9,5 @@ public record CountItems(SnapshotPart part) {
   public static final int SINCE_VERSION = 4;
 
   public static final TaskType<CountItems, BackupRecord.Size> TASK =
-      new TaskType<>("count-items", TaskType.Lane.BULK, CountItems.class, BackupRecord.Size.class);
+      new TaskType<>("count-items", TaskType.Pool.BULK, CountItems.class, BackupRecord.Size.class);
 }

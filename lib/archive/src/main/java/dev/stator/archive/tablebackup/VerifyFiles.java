@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Asks a node to read files completely. The result is the number of records in them. */
 public record VerifyFiles(ArchiveKey key, List<FileRef> rowFiles, List<FileRef> changeFiles) {
   public static final TaskType<VerifyFiles, Long> TASK =
-      new TaskType<>("verify-files", TaskType.Lane.BULK, VerifyFiles.class, Long.class);
+      new TaskType<>("verify-files", TaskType.Pool.BULK, VerifyFiles.class, Long.class);
 
   private static final long TASK_BYTES = 16 << 20;
   private static final int TASK_FILES_MAX = 200;

@@ -14,7 +14,7 @@ public record ImportTask(
     LoadTarget target,
     List<KeyAttribute> keyAttributes) {
   public static final TaskType<ImportTask, Result> TYPE =
-      new TaskType<>("import", TaskType.Lane.BULK, ImportTask.class, Result.class);
+      new TaskType<>("import", TaskType.Pool.BULK, ImportTask.class, Result.class);
 
   /** The FailureCode of an import with rows that are not valid. */
   public static final String ITEM_VALIDATION_ERROR = "ItemValidationError";

@@ -7,13 +7,13 @@ package dev.stator.archive.task;
  * @param usesStore false for a task that also runs without an object store
  */
 public record TaskType<Q, R>(
-    String name, Lane lane, Class<Q> request, Class<R> result, boolean usesStore) {
-  public TaskType(String name, Lane lane, Class<Q> request, Class<R> result) {
-    this(name, lane, request, result, true);
+    String name, Pool pool, Class<Q> request, Class<R> result, boolean usesStore) {
+  public TaskType(String name, Pool pool, Class<Q> request, Class<R> result) {
+    this(name, pool, request, result, true);
   }
 
-  /** Each lane has its own threads, so that long tasks cannot delay short ones. */
-  public enum Lane {
+  /** Each pool has its own threads, so that long tasks cannot delay short ones. */
+  public enum Pool {
     /** Reads or writes much data, and may hold up to 24 MiB of heap. */
     BULK,
     /** Ends within seconds, and may hold up to 8 MiB of heap. */

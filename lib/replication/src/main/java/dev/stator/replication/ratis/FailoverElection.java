@@ -68,7 +68,7 @@ final class FailoverElection {
       boolean winsTie =
           activeFailovers.get() > 0
               && DivisionBridge.isElectable(division)
-              && !StallFailover.isStalled(division)
+              && !LeaderResignation.isStalled(division)
               && reply.getLastEntry().equals(request.getCandidateLastEntry())
               && division.getId().toString().compareTo(candidate) < 0;
       return winsTie

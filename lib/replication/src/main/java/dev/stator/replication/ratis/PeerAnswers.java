@@ -182,7 +182,7 @@ final class PeerAnswers implements PeerServer.Service {
     if (own.log().notices().isStopping()) {
       throw new IOException(server.getId() + " is shutting down");
     }
-    if (StallFailover.isStalled(division)) {
+    if (LeaderResignation.isStalled(division)) {
       throw new IOException(division.getMemberId() + " is stalled");
     }
     own.storage().history().requireNotSuspended();
@@ -198,7 +198,7 @@ final class PeerAnswers implements PeerServer.Service {
     if (own.installsSnapshot()) {
       throw new IOException(server.getId() + " is installing a snapshot");
     }
-    return own.stallFailover().answer(request);
+    return own.resignation().answer(request);
   }
 
   private static CompletableFuture<byte[]> atOnce(MessageLite reply) {

@@ -174,7 +174,7 @@ final class PeerCalls implements RaftServerRpc {
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     var group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
     var division = server.getDivision(group);
-    if (request.getPreVote() && StallFailover.isStalled(division)) {
+    if (request.getPreVote() && LeaderResignation.isStalled(division)) {
       throw new IOException(division.getMemberId() + " is stalled");
     }
     var own = RatisStateMachine.of(division);

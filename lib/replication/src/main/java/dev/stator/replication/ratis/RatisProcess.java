@@ -20,7 +20,7 @@ import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.internals.RatisCheck;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.ratis.monitor.CpuShortage;
-import dev.stator.replication.ratis.monitor.StallDetector;
+import dev.stator.replication.ratis.monitor.ReplicationLiveness;
 import dev.stator.replication.replica.Replica;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.replica.SharedLinger;
@@ -94,7 +94,7 @@ public final class RatisProcess implements AutoCloseable {
           1, Thread.ofPlatform().daemon().name("replication-timer").factory());
 
   private final CpuShortage cpuShortage = CpuShortage.ofMachine();
-  private final StallDetector stalls = new StallDetector(System::nanoTime);
+  private final ReplicationLiveness liveness = new ReplicationLiveness(System::nanoTime);
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
   private volatile boolean logsOutdated;
@@ -389,7 +389,7 @@ public final class RatisProcess implements AutoCloseable {
         LOG.warn("group {}: {}", group.groupId(), failed.toString());
       }
     }
-    stalls.observe(statuses);
+    liveness.observe(statuses);
     failover
         .watch()
         .forgetUnreachable(id -> groups.values().stream().anyMatch(group -> group.hasVoter(id)));
@@ -400,7 +400,7 @@ public final class RatisProcess implements AutoCloseable {
 
     for (var each : stateMachines.values()) {
       if (each.runs()) {
-        each.stallFailover().tick();
+        each.resignation().tick();
       }
     }
     return StallTimer.tickInterval(config.electionTimeout());
@@ -441,7 +441,7 @@ public final class RatisProcess implements AutoCloseable {
       return null;
     }
     return server.getLifeCycleState() == LifeCycle.State.RUNNING
-        ? stalls.notAliveBecause()
+        ? liveness.notAliveBecause()
         : "the Raft server has stopped";
   }
 

@@ -77,7 +77,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final LogScrub scrub;
   private final LogHolds holds;
   private final LagTracker lag;
-  private final StallFailover stallFailover;
+  private final LeaderResignation resignation;
   private final FollowerSnapshots snapshots;
   private final AtomicReference<@Nullable EntryCache> cache = new AtomicReference<>();
   private final PollingBridge polling = new PollingBridge();
@@ -114,7 +114,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.snapshotWanted = snapshotWanted;
     this.entriesKeptAtOpen = entriesKeptAtOpen;
     this.storage = new GroupStorage(hardState, log, replica, directory, faults, executor);
-    this.stallFailover = new StallFailover(log, replica, storage, executor);
+    this.resignation = new LeaderResignation(log, replica, storage, executor);
     this.scrub = new LogScrub(this, faults, executor);
     this.holds = new LogHolds(monotonic);
     this.lag = new LagTracker(replica::applied, System::nanoTime);
@@ -187,8 +187,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     return holds;
   }
 
-  StallFailover stallFailover() {
-    return stallFailover;
+  LeaderResignation resignation() {
+    return resignation;
   }
 
   LagTracker lag() {

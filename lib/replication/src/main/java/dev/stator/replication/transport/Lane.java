@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * stopped, because the unanswered requests always fit in the socket's send buffer. A call that does
  * not fit is declined, and the caller uses {@link PeerClient#call}.
  *
- * <p>One thread reads the replies and runs their callbacks, under the {@link StallWatchdog}. When a
- * call times out, the lane closes and all its calls fail.
+ * <p>One thread reads the replies and runs their callbacks, under the {@link
+ * BlockedThreadReplacer}. When a call times out, the lane closes and all its calls fail.
  */
 public final class Lane {
   /** The kind of the request that turns a connection into a lane. Earlier releases refuse it. */

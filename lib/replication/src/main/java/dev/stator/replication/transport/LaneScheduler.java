@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the delayed sends of all groups on one thread. The requests of tasks that are due together
  * leave in one write for each {@link Lane}. A task that blocks does not stop the others (see {@link
- * StallWatchdog}). Thread-safe.
+ * BlockedThreadReplacer}). Thread-safe.
  */
 public final class LaneScheduler {
   public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -27,7 +27,7 @@ public final class LaneScheduler {
     }
   }
 
-  private final StallWatchdog watchdog;
+  private final BlockedThreadReplacer threadReplacer;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Queue<Timer> timers = new PriorityQueue<>();
@@ -41,8 +41,8 @@ public final class LaneScheduler {
   private final Set<LaneWriter> unflushed = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Thread thread;
 
-  LaneScheduler(StallWatchdog watchdog) {
-    this.watchdog = watchdog;
+  LaneScheduler(BlockedThreadReplacer threadReplacer) {
+    this.threadReplacer = threadReplacer;
   }
 
   public void after(long delayNanos, Runnable task) {
@@ -69,7 +69,10 @@ public final class LaneScheduler {
       tasks.forEach(task -> timers.add(new Timer(dueNanos, sequence++, task)));
       if (!started) {
         started = true;
-        Thread.ofPlatform().daemon().name("lane-scheduler").start(() -> watchdog.run(this::next));
+        Thread.ofPlatform()
+            .daemon()
+            .name("lane-scheduler")
+            .start(() -> threadReplacer.run(this::next));
       } else if (first == null || dueNanos - first.dueNanos < 0) {
         changed.signal();
       }

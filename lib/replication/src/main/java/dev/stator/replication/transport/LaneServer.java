@@ -40,8 +40,8 @@ final class LaneServer {
   }
 
   /** Returns when the connection has ended. */
-  void serve(StallWatchdog watchdog) {
-    watchdog.run(this::nextRequest);
+  void serve(BlockedThreadReplacer threadReplacer) {
+    threadReplacer.run(this::nextRequest);
     ended.join();
   }
 

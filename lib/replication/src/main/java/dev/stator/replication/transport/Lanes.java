@@ -18,8 +18,8 @@ public final class Lanes {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final PeerClient client;
-  private final StallWatchdog watchdog = new StallWatchdog();
-  private final LaneScheduler scheduler = new LaneScheduler(watchdog);
+  private final BlockedThreadReplacer threadReplacer = new BlockedThreadReplacer();
+  private final LaneScheduler scheduler = new LaneScheduler(threadReplacer);
   private final Map<String, Lane> open = new ConcurrentHashMap<>();
 
   /** The addresses whose lane is open or being opened, or has recently failed to open. */
@@ -60,7 +60,7 @@ public final class Lanes {
     if (closed) {
       lane.close();
     }
-    watchdog.run(lane::nextReply);
+    threadReplacer.run(lane::nextReply);
   }
 
   private Lane connect(String address) throws IOException {
@@ -87,6 +87,6 @@ public final class Lanes {
     closed = true;
     open.values().forEach(Lane::close);
     scheduler.close();
-    watchdog.close();
+    threadReplacer.close();
   }
 }

@@ -55,7 +55,7 @@ public final class PeerServer implements AutoCloseable {
   private final ThrottledWarning warning = new ThrottledWarning(LOG);
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
-  private final StallWatchdog watchdog = new StallWatchdog();
+  private final BlockedThreadReplacer threadReplacer = new BlockedThreadReplacer();
   private final Thread acceptor =
       Thread.ofPlatform().daemon().name("peer-accept").unstarted(new EssentialTask(this::accept));
 
@@ -161,7 +161,7 @@ public final class PeerServer implements AutoCloseable {
       if (header.kind() == Lane.KIND) {
         connection.skipBody(header);
         connection.write(Lane.KIND, new byte[0]);
-        new LaneServer(connection, service, memory).serve(watchdog);
+        new LaneServer(connection, service, memory).serve(threadReplacer);
         return;
       }
       pending = answer(connection, header);
@@ -226,6 +226,6 @@ public final class PeerServer implements AutoCloseable {
     for (var socket : sockets) {
       socket.close();
     }
-    watchdog.close();
+    threadReplacer.close();
   }
 }

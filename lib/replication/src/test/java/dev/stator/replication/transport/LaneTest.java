@@ -140,7 +140,7 @@ class LaneTest {
     var _ = LaneCall.start(peer.lane(), ECHO, HELLO);
     peer.expect("00000003" + "01" + "00000001" + "010203");
 
-    // On a loaded machine the watchdog may replace the thread, which then writes by itself.
+    // On a loaded machine the thread may be replaced, and then writes by itself.
     Await.until(
         "the first task's request waits for the second task",
         () -> {

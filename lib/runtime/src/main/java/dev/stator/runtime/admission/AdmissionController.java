@@ -150,7 +150,7 @@ public final class AdmissionController {
     return submit(tenant, cost, /* retry= */ false);
   }
 
-  /** A {@code retry} gets a smaller share than a first attempt: see {@link FairLane}. */
+  /** A {@code retry} gets a smaller share than a first attempt: see {@link FairQueue}. */
   public Ticket submit(Object tenant, long cost, boolean retry) {
     if (nanoClock.getAsLong() - tickNanos >= TICK_NANOS) {
       locked(this::tick);

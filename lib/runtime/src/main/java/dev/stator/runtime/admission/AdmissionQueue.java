@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * owner passes monotonic time, synchronizes all calls, and bounds the bytes of the entries.
  *
  * <p><b>Order.</b> Control work is first. Small requests, large requests and background work each
- * have a {@link FairLane}, which shares its turns among tenants. The lane that has received the
- * least cost for each of its tenants is next. So a small request waits for at most one large one,
- * however many tenants have queued large ones.
+ * have a {@link FairQueue}, which shares its turns among tenants. The fair queue that has received
+ * the least cost for each of its tenants is next. So a small request waits for at most one large
+ * one, however many tenants have queued large ones.
  *
  * <p><b>Waiting time.</b> A request is refused after one second. A short queue that moves slowly
  * indicates a cold or starved machine and not too many requests, so its limit is five seconds.
@@ -71,13 +71,13 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   private final ArrayDeque<T> control = new ArrayDeque<>(0);
 
   /** Refusing a small request costs a large part of what serving it does. */
-  private final FairLane<T> small = new FairLane<>(3 * WAIT_NANOS_MAX);
+  private final FairQueue<T> small = new FairQueue<>(3 * WAIT_NANOS_MAX);
 
-  private final FairLane<T> large = new FairLane<>(0);
-  private final FairLane<T> background = new FairLane<>(0);
+  private final FairQueue<T> large = new FairQueue<>(0);
+  private final FairQueue<T> background = new FairQueue<>(0);
   private final LinkedHashSet<T> requestsByAge = new LinkedHashSet<>();
 
-  /** The position of the lane that was served last. An idle lane saves up no turns. */
+  /** The position of the fair queue that was served last. An idle fair queue saves up no turns. */
   private long position;
 
   private int size;
@@ -103,9 +103,9 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
       control.add(entry);
       return;
     }
-    var lane = laneOf(entry);
-    lane.position = Math.max(lane.position, position);
-    lane.add(entry);
+    var queue = queueOf(entry);
+    queue.position = Math.max(queue.position, position);
+    queue.add(entry);
     if (entry.priority == Priority.REQUEST) {
       requestsByAge.add(entry);
     }
@@ -130,11 +130,11 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   /** Removes a queued entry that will run, and charges its cost to its tenant. */
   public void take(T entry) {
     if (entry.priority != Priority.CONTROL) {
-      var lane = laneOf(entry);
-      position = Math.max(position, lane.position);
-      lane.position +=
+      var queue = queueOf(entry);
+      position = Math.max(position, queue.position);
+      queue.position +=
           entry.priority == Priority.REQUEST
-              ? Math.ceilDiv(entry.cost, lane.tenants())
+              ? Math.ceilDiv(entry.cost, queue.tenants())
               : Math.ceilDiv(
                   entry.cost * REQUEST_TO_BACKGROUND_RATIO,
                   Math.max(1, small.tenants() + large.tenants()));
@@ -150,7 +150,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     return entry;
   }
 
-  /** Polls control work or a small request, for capacity that the other lanes cannot use. */
+  /** Polls control work or a small request, for capacity that the other fair queues cannot use. */
   public @Nullable T pollSmall(long nowNanos) {
     var entry = next(true, nowNanos);
     if (entry != null) {
@@ -214,7 +214,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   /** Records that an entry, which has left the queue, waited too long to be useful. */
   void recordLate(T entry, Refusal reason, long nowNanos) {
     if (entry.priority == Priority.REQUEST) {
-      laneOf(entry).recordLate(entry, reason, nowNanos);
+      queueOf(entry).recordLate(entry, reason, nowNanos);
     }
   }
 
@@ -224,8 +224,8 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
       return control.peek();
     }
     for (int run = 1; ; run++) {
-      var lane = smallOnly ? small : earlier(earlier(small, large), background);
-      var entry = lane.peek(nowNanos);
+      var queue = smallOnly ? small : earlier(earlier(small, large), background);
+      var entry = queue.peek(nowNanos);
       if (entry == null || !entry.isAbandoned(nowNanos)) {
         return entry;
       }
@@ -236,7 +236,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     }
   }
 
-  private FairLane<T> earlier(FairLane<T> first, FairLane<T> second) {
+  private FairQueue<T> earlier(FairQueue<T> first, FairQueue<T> second) {
     return first.tenants() == 0 || (second.tenants() > 0 && second.position < first.position)
         ? second
         : first;
@@ -251,7 +251,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     boolean found =
         switch (entry.priority) {
           case CONTROL -> control.remove(entry);
-          case REQUEST -> requestsByAge.remove(entry) && laneOf(entry).remove(entry, served);
+          case REQUEST -> requestsByAge.remove(entry) && queueOf(entry).remove(entry, served);
           case BACKGROUND -> background.remove(entry, served);
         };
     if (found) {
@@ -261,7 +261,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     return found;
   }
 
-  private FairLane<T> laneOf(T entry) {
+  private FairQueue<T> queueOf(T entry) {
     if (entry.priority == Priority.BACKGROUND) {
       return background;
     }

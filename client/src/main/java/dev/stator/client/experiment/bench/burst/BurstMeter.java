@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.burst;
 
 import dev.stator.client.experiment.bench.driver.Arrivals;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
@@ -37,13 +37,13 @@ public final class BurstMeter implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    return work.next(lane, operation);
+  public boolean next(int worker, WorkerOperation operation) {
+    return work.next(worker, operation);
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    work.done(lane, operation, result, answer);
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    work.done(worker, operation, result, answer);
     if (!operation.continues()) {
       count(operation.intendedNanos, System.nanoTime(), result);
     }

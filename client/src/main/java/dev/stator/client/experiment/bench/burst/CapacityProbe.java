@@ -14,20 +14,20 @@ import java.util.function.Consumer;
  */
 public record CapacityProbe(
     DriverSettings settings, Work work, LoadDriverPool.Crew crew, Consumer<String> progress) {
-  private static final int WARM_UP_LANES = 64;
-  private static final int LANES_MIN = 16;
-  private static final int LANES_PER_DRIVER_MAX = 256;
+  private static final int WARM_UP_WORKERS = 64;
+  private static final int WORKERS_MIN = 16;
+  private static final int WORKERS_PER_DRIVER_MAX = 256;
   private static final double QUEUED_SECONDS = 0.2;
   private static final Duration RAMP_UP = Duration.ofSeconds(1);
   private static final Duration MEASUREMENT = Duration.ofSeconds(4);
 
   /** Warms up, and returns the plan's capacity or else the measured one, per second. */
   public double capacity(BurstPlan plan, Duration warmUp) throws InterruptedException {
-    long lanes = WARM_UP_LANES;
+    long workers = WARM_UP_WORKERS;
     if (warmUp.isPositive()) {
       progress.accept("warming up");
       var half = warmUp.dividedBy(2);
-      lanes = Math.round(run(lanes, half, half).perSecond() * QUEUED_SECONDS);
+      workers = Math.round(run(workers, half, half).perSecond() * QUEUED_SECONDS);
     }
     var given = plan.capacity();
     if (given != null) {
@@ -36,7 +36,7 @@ public record CapacityProbe(
     progress.accept("measuring the capacity");
     var measured =
         run(
-            Math.clamp(lanes, LANES_MIN, LANES_PER_DRIVER_MAX * crew.drivers()),
+            Math.clamp(workers, WORKERS_MIN, WORKERS_PER_DRIVER_MAX * crew.drivers()),
             RAMP_UP,
             MEASUREMENT);
     if (measured.perSecond() == 0) {
@@ -60,12 +60,12 @@ public record CapacityProbe(
 
   private record Throughput(double perSecond, long throttled) {}
 
-  private Throughput run(long lanes, Duration ignored, Duration measured)
+  private Throughput run(long workers, Duration ignored, Duration measured)
       throws InterruptedException {
     var size =
         new LoadDriverPool.Crew(
-            Math.clamp(lanes, crew.drivers(), crew.lanes()), crew.drivers(), crew.seed());
-    settings.connections().open(settings, size.lanes(), _ -> {});
+            Math.clamp(workers, crew.drivers(), crew.workers()), crew.drivers(), crew.seed());
+    settings.connections().open(settings, size.workers(), _ -> {});
     long stopAt = System.nanoTime() + ignored.plus(measured).toNanos();
     var pool = LoadDriverPool.start(settings, work, size, now -> {}, stopAt);
     pool.await(ignored);

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.bench.check;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.proto.json.JsonMappers;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -59,31 +59,31 @@ public final class CounterLedger {
   }
 
   /** Returns work that records the updates of {@code work} and checks its reads. */
-  public Work track(Work work, int laneCount) {
-    var expected = new Expected[laneCount];
+  public Work track(Work work, int workerCount) {
+    var expected = new Expected[workerCount];
     return new Work() {
       @Override
-      public boolean next(int lane, LaneOperation operation) {
-        if (!work.next(lane, operation)) {
+      public boolean next(int worker, WorkerOperation operation) {
+        if (!work.next(worker, operation)) {
           return false;
         }
-        expected[lane] = begin(operation);
+        expected[worker] = begin(operation);
         return true;
       }
 
       @Override
-      public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+      public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
         if (operation.op.isWrite()) {
           endWrite(operation, result);
         } else if (result == Result.OK) {
-          check(operation.key, expected[lane], counter(answer.text()));
+          check(operation.key, expected[worker], counter(answer.text()));
         }
-        work.done(lane, operation, result, answer);
+        work.done(worker, operation, result, answer);
       }
     };
   }
 
-  private synchronized Expected begin(LaneOperation operation) {
+  private synchronized Expected begin(WorkerOperation operation) {
     var item = items[(int) operation.key];
     if (operation.op.isWrite()) {
       item.inFlight++;
@@ -91,7 +91,7 @@ public final class CounterLedger {
     return new Expected(item.acknowledged, item.unknownApplied);
   }
 
-  private synchronized void endWrite(LaneOperation operation, Result result) {
+  private synchronized void endWrite(WorkerOperation operation, Result result) {
     var item = items[(int) operation.key];
     item.inFlight--;
     if (result == Result.OK) {
@@ -126,19 +126,19 @@ public final class CounterLedger {
    * Returns reads that run concurrently with the load. They alternate between the item with the
    * most unverified writes and the next item in key order.
    */
-  public Work continuousReadBack(int laneCount, BooleanSupplier continues) {
+  public Work continuousReadBack(int workerCount, BooleanSupplier continues) {
     return track(
         new Work() {
           @Override
-          public boolean next(int lane, LaneOperation operation) {
+          public boolean next(int worker, WorkerOperation operation) {
             operation.set(Op.GET, nextToVerify(), 0);
             return continues.getAsBoolean();
           }
 
           @Override
-          public void done(int lane, LaneOperation operation, Result result, Answer answer) {}
+          public void done(int worker, WorkerOperation operation, Result result, Answer answer) {}
         },
-        laneCount);
+        workerCount);
   }
 
   private synchronized int nextToVerify() {
@@ -155,13 +155,13 @@ public final class CounterLedger {
   }
 
   /** Returns one read of each item that {@link #unreadItems} counts. The load must have ended. */
-  public Work finalReadBack(int laneCount, BooleanSupplier continues) {
+  public Work finalReadBack(int workerCount, BooleanSupplier continues) {
     return track(
         new Work() {
           private int key;
 
           @Override
-          public boolean next(int lane, LaneOperation operation) {
+          public boolean next(int worker, WorkerOperation operation) {
             synchronized (CounterLedger.this) {
               while (key < items.length && !isUnread(items[key])) {
                 key++;
@@ -172,13 +172,13 @@ public final class CounterLedger {
           }
 
           @Override
-          public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+          public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
             synchronized (CounterLedger.this) {
               items[(int) operation.key].readAtEnd = result == Result.OK;
             }
           }
         },
-        laneCount);
+        workerCount);
   }
 
   /** Returns the number of items with acknowledged writes that no final read has returned. */

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.bench.check;
 
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
@@ -31,7 +31,7 @@ public final class GrowingTableLedger implements Ledger {
       Work work,
       ItemKeys items,
       LongSupplier itemCount,
-      int laneCount,
+      int workerCount,
       long firstSequence,
       boolean checksReads) {
     this.work = work;
@@ -39,45 +39,46 @@ public final class GrowingTableLedger implements Ledger {
     this.itemCount = itemCount;
     this.firstSequence = firstSequence;
     this.checksReads = checksReads;
-    this.itemCountAtStart = new long[laneCount];
+    this.itemCountAtStart = new long[workerCount];
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    if (!work.next(lane, operation)) {
+  public boolean next(int worker, WorkerOperation operation) {
+    if (!work.next(worker, operation)) {
       return false;
     }
     operation.sequence = firstSequence + operation.key;
-    itemCountAtStart[lane] = itemCount.getAsLong();
+    itemCountAtStart[worker] = itemCount.getAsLong();
     return true;
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (operation.op == Op.INSERT) {
       endInsert(operation, result);
     } else if (checksReads && result == Result.OK) {
       findings.checkedRead();
       if (operation.op == Op.RANGE_QUERY) {
-        checkPage(lane, operation, QueryPage.parse(answer.text()));
-      } else if (StoredItem.parse(answer.text()) == null && existed(lane, operation.key)) {
+        checkPage(worker, operation, QueryPage.parse(answer.text()));
+      } else if (StoredItem.parse(answer.text()) == null && existed(worker, operation.key)) {
         findings.stale("k" + operation.key + " read nothing");
       }
     }
-    work.done(lane, operation, result, answer);
+    work.done(worker, operation, result, answer);
   }
 
-  private synchronized void endInsert(LaneOperation operation, Result result) {
+  private synchronized void endInsert(WorkerOperation operation, Result result) {
     outcomes.add(operation.key - items.initialItems(), operation, result);
   }
 
-  /** Returns whether an item is known to have existed when the lane's read started. */
-  private synchronized boolean existed(int lane, long item) {
+  /** Returns whether an item is known to have existed when the worker's read started. */
+  private synchronized boolean existed(int worker, long item) {
     return item < items.initialItems()
-        || (item < itemCountAtStart[lane] && outcomes.isAcknowledged(item - items.initialItems()));
+        || (item < itemCountAtStart[worker]
+            && outcomes.isAcknowledged(item - items.initialItems()));
   }
 
-  private void checkPage(int lane, LaneOperation operation, QueryPage page) {
+  private void checkPage(int worker, WorkerOperation operation, QueryPage page) {
     long partition = items.partition(operation.key);
     long next = items.sort(operation.key);
     for (long sort : page.sortKeys()) {
@@ -86,19 +87,19 @@ public final class GrowingTableLedger implements Ledger {
             "a query from k" + operation.key + " returned sort key " + sort + " out of order");
         return;
       }
-      checkSkipped(lane, partition, next, sort);
+      checkSkipped(worker, partition, next, sort);
       next = sort + 1;
     }
     if (!page.hasMore() && page.sortKeys().size() < operation.limit) {
-      checkSkipped(lane, partition, next, Long.MAX_VALUE);
+      checkSkipped(worker, partition, next, Long.MAX_VALUE);
     }
   }
 
-  private void checkSkipped(int lane, long partition, long fromSort, long toSort) {
+  private void checkSkipped(int worker, long partition, long fromSort, long toSort) {
     for (long sort = fromSort;
-        sort < toSort && items.item(partition, sort) < itemCountAtStart[lane];
+        sort < toSort && items.item(partition, sort) < itemCountAtStart[worker];
         sort++) {
-      if (existed(lane, items.item(partition, sort))) {
+      if (existed(worker, items.item(partition, sort))) {
         findings.stale("a query skipped k" + items.item(partition, sort));
         return;
       }

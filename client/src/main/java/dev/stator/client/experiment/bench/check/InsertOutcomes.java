@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.bench.check;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ final class InsertOutcomes {
   private final BitSet acknowledged = new BitSet();
   private final BitSet throttled = new BitSet();
 
-  void add(long number, LaneOperation operation, Result result) {
+  void add(long number, WorkerOperation operation, Result result) {
     if (result == Result.OK) {
       acknowledged.set(Math.toIntExact(number));
     } else if (operation.wasRejected(result)) {

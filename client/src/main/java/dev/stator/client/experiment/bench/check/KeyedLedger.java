@@ -1,22 +1,22 @@
 package dev.stator.client.experiment.bench.check;
 
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks reads and writes of a fixed set of keys, which all lanes share. Each write stores its own
- * sequence number. A strongly consistent read must return a write that the item could hold when the
- * read started ({@link WriteHistory}), or one that started later. If all writes are updates, the
- * item's counter must also include each acknowledged update once and no throttled one.
+ * Checks reads and writes of a fixed set of keys, which all workers share. Each write stores its
+ * own sequence number. A strongly consistent read must return a write that the item could hold when
+ * the read started ({@link WriteHistory}), or one that started later. If all writes are updates,
+ * the item's counter must also include each acknowledged update once and no throttled one.
  */
 public final class KeyedLedger implements Ledger {
-  /** What a lane's current read may return. */
+  /** What a worker's current read may return. */
   private record ReadStart(List<Long> possibleWrites, long lastNumber) {}
 
   private final Work work;
@@ -40,7 +40,7 @@ public final class KeyedLedger implements Ledger {
   public KeyedLedger(
       Work work,
       ItemKeys items,
-      int laneCount,
+      int workerCount,
       long firstSequence,
       boolean checksReads,
       boolean countsUpdates) {
@@ -51,47 +51,47 @@ public final class KeyedLedger implements Ledger {
     this.queryReadsOneItem = items.rows() == 1;
     this.history = new WriteHistory(keyCount);
     this.updates = countsUpdates ? new UpdateCounts(keyCount) : null;
-    this.reads = new ReadStart[laneCount];
+    this.reads = new ReadStart[workerCount];
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    if (!work.next(lane, operation)) {
+  public boolean next(int worker, WorkerOperation operation) {
+    if (!work.next(worker, operation)) {
       return false;
     }
-    begin(lane, operation);
+    begin(worker, operation);
     return true;
   }
 
-  private synchronized void begin(int lane, LaneOperation operation) {
+  private synchronized void begin(int worker, WorkerOperation operation) {
     int key = (int) operation.key;
-    reads[lane] = null;
+    reads[worker] = null;
     if (operation.op.isWrite()) {
       operation.sequence = firstSequence + history.begin(key);
       written.set(key);
     } else if (checksReads
         && operation.op != Op.SCAN
         && (operation.op != Op.QUERY || queryReadsOneItem)) {
-      reads[lane] = new ReadStart(history.possibleWrites(key), history.lastNumber());
+      reads[worker] = new ReadStart(history.possibleWrites(key), history.lastNumber());
     }
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    var read = reads[lane];
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    var read = reads[worker];
     if (operation.op.isWrite()) {
       endWrite(operation, result);
     } else if (read != null && result == Result.OK) {
       findings.checkedRead();
       checkRead(operation.key, read, StoredItem.parse(answer.text()));
     }
-    work.done(lane, operation, result, answer);
+    work.done(worker, operation, result, answer);
     if (operation.continues()) {
-      begin(lane, operation);
+      begin(worker, operation);
     }
   }
 
-  private synchronized void endWrite(LaneOperation operation, Result result) {
+  private synchronized void endWrite(WorkerOperation operation, Result result) {
     int key = (int) operation.key;
     if (result == Result.OK) {
       acknowledged++;

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.check;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.PrimitiveIterator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class ReadBack implements Work {
   }
 
   @Override
-  public synchronized boolean next(int lane, LaneOperation operation) {
+  public synchronized boolean next(int worker, WorkerOperation operation) {
     if (!keys.hasNext()) {
       return false;
     }
@@ -38,7 +38,7 @@ final class ReadBack implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (result == Result.OK) {
       findings.readBack();
       check.check(operation.key, StoredItem.parse(answer.text()));

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.bench.check;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +23,13 @@ public final class TransactLedger implements Ledger {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    return work.next(lane, operation);
+  public boolean next(int worker, WorkerOperation operation) {
+    return work.next(worker, operation);
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    work.done(lane, operation, result, answer);
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    work.done(worker, operation, result, answer);
     if (result == Result.OK) {
       acknowledged.increment();
     }

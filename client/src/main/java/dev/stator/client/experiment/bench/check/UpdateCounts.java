@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.bench.check;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -18,7 +18,7 @@ final class UpdateCounts {
     this.acknowledged = new AtomicIntegerArray(keyCount);
   }
 
-  void add(int key, LaneOperation operation, Result result) {
+  void add(int key, WorkerOperation operation, Result result) {
     if (result == Result.OK) {
       acknowledged.incrementAndGet(key);
     } else if (!operation.wasRejected(result)) {

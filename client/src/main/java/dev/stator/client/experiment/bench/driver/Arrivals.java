@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * Schedules an open loop whose rate changes from second to second. Unlike with a {@link Pacer}, the
- * lanes are a connection pool: an operation takes a lane only when it is due, and is skipped if it
- * gets none in time. The generator thus has no backlog that would prolong a burst. Thread-safe.
+ * workers are a connection pool: an operation takes a worker only when it is due, and is skipped if
+ * it gets none in time. The generator thus has no backlog that would prolong a burst. Thread-safe.
  */
 public final class Arrivals {
   static final long NONE = Long.MIN_VALUE;

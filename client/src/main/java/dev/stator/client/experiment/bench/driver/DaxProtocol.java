@@ -23,7 +23,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
  * GetItem over the DAX protocol, with one call at a time and framed replies like AWS's Java client.
  * As over HTTP, a request is a template with gaps, and a successful reply is not decoded.
  */
-final class DaxProtocol implements LaneProtocol {
+final class DaxProtocol implements WorkerProtocol {
   private static final int SERVICE = 1;
   private static final int AUTHORIZE_CONNECTION = 1489122155;
   private static final int GET_ITEM = 263244906;
@@ -117,7 +117,7 @@ final class DaxProtocol implements LaneProtocol {
   }
 
   @Override
-  public ByteBuffer request(LaneOperation operation, long invocation, HostPort router) {
+  public ByteBuffer request(WorkerOperation operation, long invocation, HostPort router) {
     header.clear();
     errorBytes.reset();
     started = false;
@@ -227,7 +227,7 @@ final class DaxProtocol implements LaneProtocol {
     }
   }
 
-  /** After an error the lane reconnects, which also signs again. */
+  /** After an error the worker reconnects, which also signs again. */
   @Override
   public boolean keepAlive() {
     return !failed || ErrorKind.isThrottling(errorJson);

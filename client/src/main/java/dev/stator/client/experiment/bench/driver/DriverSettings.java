@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings for sending benchmark requests.
  *
- * @param routers lanes are spread over them and go to the next one when a connection fails
+ * @param routers workers are spread over them and go to the next one when a connection fails
  * @param expectsThrottling if false, an operation that stays throttled also counts as an error
  * @param attemptTimeout for one attempt
  * @param drainTimeout for the operations in flight when the run ends
- * @param pacer schedules the operations; if null, each starts as soon as a lane is free
- * @param daxEndpoints unless empty, the lanes send GetItem to these DAX ports instead
- * @param arrivals unless null, schedules the operations on a pool of lanes
- * @param connections lanes use these before they open their own
+ * @param pacer schedules the operations; if null, each starts as soon as a worker is free
+ * @param daxEndpoints unless empty, the workers send GetItem to these DAX ports instead
+ * @param arrivals unless null, schedules the operations on a pool of workers
+ * @param connections workers use these before they open their own
  */
 public record DriverSettings(
     Routers routers,
@@ -52,7 +52,7 @@ public record DriverSettings(
         new OpenConnections());
   }
 
-  /** A DAX connection has state that only its lane knows. */
+  /** A DAX connection has state that only its worker knows. */
   boolean sharesConnections() {
     return arrivals != null && daxEndpoints.isEmpty();
   }

@@ -9,10 +9,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON API over HTTP. */
-final class HttpProtocol implements LaneProtocol {
+final class HttpProtocol implements WorkerProtocol {
   private final LoadDriver driver;
 
-  /** Borrowed while a response arrives, and readable until another lane receives bytes. */
+  /** Borrowed while a response arrives, and readable until another worker receives bytes. */
   private @Nullable ResponseParser parser;
 
   private boolean receiving;
@@ -30,7 +30,7 @@ final class HttpProtocol implements LaneProtocol {
   public void connected() {}
 
   @Override
-  public ByteBuffer request(LaneOperation operation, long invocation, HostPort router) {
+  public ByteBuffer request(WorkerOperation operation, long invocation, HostPort router) {
     if (receiving) { // The previous response was cut off.
       driver.spareParsers.push(parser());
       receiving = false;
@@ -57,7 +57,7 @@ final class HttpProtocol implements LaneProtocol {
         : bytes;
   }
 
-  private ByteBuffer fromTemplate(LaneOperation operation, long invocation, HostPort router) {
+  private ByteBuffer fromTemplate(WorkerOperation operation, long invocation, HostPort router) {
     var template = driver.template(operation.op);
     var request = driver.requestBuffer(template.length());
     template.setFurtherKeys(operation.transactionKeys);
@@ -81,7 +81,7 @@ final class HttpProtocol implements LaneProtocol {
   }
 
   /** Varies the top byte of the invocation until its token is accepted, or no value is left. */
-  private long idLow(LaneOperation operation, long invocation) {
+  private long idLow(WorkerOperation operation, long invocation) {
     var filter = operation.tokenFilter;
     for (long top = 0; filter != null && top < 256; top++) {
       long candidate = invocation ^ (top << 56);

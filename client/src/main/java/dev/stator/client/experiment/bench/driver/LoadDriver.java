@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One load generator thread that multiplexes many connections, with one operation in flight per
- * lane. A thread per connection would cost a wake-up per response. Here one wait returns all ready
- * responses and buffers are shared, so the generator uses far less CPU than the servers.
+ * worker. A thread per connection would cost a wake-up per response. Here one wait returns all
+ * ready responses and buffers are shared, so the generator uses far less CPU than the servers.
  */
 final class LoadDriver implements Runnable {
   private static final long SCAN_NANOS = 50_000_000;
 
-  /** With {@link Arrivals} there are thousands of lanes, too many to scan for each timer. */
+  /** With {@link Arrivals} there are thousands of workers, too many to scan for each timer. */
   private static final long POOL_SCAN_NANOS = 10_000_000;
 
   /** Limits how long responses stay unread while operations are started. */
@@ -44,19 +44,19 @@ final class LoadDriver implements Runnable {
   final long idHigh;
   final LoadSigner signer;
 
-  /** Shared, so that not every lane keeps a buffer of the size of its largest response. */
+  /** Shared, so that not every worker keeps a buffer of the size of its largest response. */
   final Deque<ResponseParser> spareParsers = new ArrayDeque<>();
 
   final ConnectionPool pool = new ConnectionPool();
 
-  /** The size of the unprocessed parts of batches that the lanes keep for their retries. */
+  /** The size of the unprocessed parts of batches that the workers keep for their retries. */
   long unprocessedChars;
 
   private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
   private final Map<HostPort, Map<Op, RequestTemplate>> heads = new HashMap<>();
-  private final List<Lane> lanes = new ArrayList<>();
-  private final Deque<Lane> idleLanes = new ArrayDeque<>();
+  private final List<Worker> workers = new ArrayList<>();
+  private final Deque<Worker> idleWorkers = new ArrayDeque<>();
   private final long stopAtNanos;
   private ByteBuffer request = ByteBuffer.allocateDirect(64 << 10);
   private @Nullable SSLContext tlsContext;
@@ -65,15 +65,15 @@ final class LoadDriver implements Runnable {
   private long nextScanNanos;
 
   /**
-   * @param firstLane the global number of this driver's first lane
+   * @param firstWorker the global number of this driver's first worker
    * @param stopAtNanos the time after which no operation starts
    */
   LoadDriver(
       DriverSettings settings,
       Work work,
       Meter meter,
-      int firstLane,
-      int laneCount,
+      int firstWorker,
+      int workerCount,
       long stopAtNanos,
       long seed) {
     this.settings = settings;
@@ -90,17 +90,17 @@ final class LoadDriver implements Runnable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    for (int number = firstLane; number < firstLane + laneCount; number++) {
-      lanes.add(new Lane(this, number));
+    for (int number = firstWorker; number < firstWorker + workerCount; number++) {
+      workers.add(new Worker(this, number));
     }
   }
 
-  /** Returns when every lane has finished its work. */
+  /** Returns when every worker has finished its work. */
   @Override
   public void run() {
-    active = lanes.size();
+    active = workers.size();
     try {
-      lanes.forEach(Lane::begin);
+      workers.forEach(Worker::begin);
       long abandonAtNanos =
           stopAtNanos == Long.MAX_VALUE
               ? Long.MAX_VALUE
@@ -124,10 +124,10 @@ final class LoadDriver implements Runnable {
     }
   }
 
-  /** Gives each arrival the lane that was used last, so connections are opened only as needed. */
+  /** Gives each arrival the worker that was used last, so connections are opened only as needed. */
   private void serve(Arrivals arrivals, long abandonAtNanos) throws IOException {
     long scanAt = System.nanoTime();
-    while (active > 0 && !(idleLanes.size() == active && arrivals.hasEnded())) {
+    while (active > 0 && !(idleWorkers.size() == active && arrivals.hasEnded())) {
       long now = System.nanoTime();
       // Responses that have arrived by now are read before their timeouts are checked.
       selector.select(this::ready, 1);
@@ -137,22 +137,22 @@ final class LoadDriver implements Runnable {
         scanAt = now + POOL_SCAN_NANOS;
       }
       now = System.nanoTime();
-      for (int i = 0; i < ARRIVALS_PER_ROUND_MAX && !idleLanes.isEmpty(); i++) {
+      for (int i = 0; i < ARRIVALS_PER_ROUND_MAX && !idleWorkers.isEmpty(); i++) {
         long intended = arrivals.poll(now);
         if (intended == Arrivals.NONE) {
           break;
         }
-        idleLanes.pop().begin(intended, now);
+        idleWorkers.pop().begin(intended, now);
       }
     }
   }
 
-  void idle(Lane lane) {
-    idleLanes.push(lane);
+  void idle(Worker worker) {
+    idleWorkers.push(worker);
   }
 
   private void close() {
-    lanes.forEach(Lane::disconnect);
+    workers.forEach(Worker::disconnect);
     pool.close();
     try {
       selector.close();
@@ -163,11 +163,11 @@ final class LoadDriver implements Runnable {
 
   private void scan(long now, boolean abandon) {
     nextScanNanos = now + SCAN_NANOS;
-    for (var lane : lanes) {
+    for (var worker : workers) {
       if (abandon) {
-        lane.abandon();
+        worker.abandon();
       } else {
-        lane.checkTimer(now);
+        worker.checkTimer(now);
       }
     }
   }
@@ -185,14 +185,14 @@ final class LoadDriver implements Runnable {
   }
 
   private void ready(SelectionKey key) {
-    if (key.attachment() instanceof Lane lane) {
-      lane.ready();
+    if (key.attachment() instanceof Worker worker) {
+      worker.ready();
     } else {
-      pool.discard((LaneConnection) key.attachment());
+      pool.discard((WorkerConnection) key.attachment());
     }
   }
 
-  /** Schedules a check of the lanes at {@code nanos} or earlier. */
+  /** Schedules a check of the workers at {@code nanos} or earlier. */
   void wakeAt(long nanos) {
     nextScanNanos = Math.min(nextScanNanos, nanos);
   }
@@ -205,7 +205,7 @@ final class LoadDriver implements Runnable {
     active--;
   }
 
-  /** Returns the context that all lanes share, so that they can resume sessions. */
+  /** Returns the context that all workers share, so that they can resume sessions. */
   SSLContext tlsContext() {
     if (tlsContext == null) {
       tlsContext = settings.routers().security().authorities().context();
@@ -213,7 +213,7 @@ final class LoadDriver implements Runnable {
     return tlsContext;
   }
 
-  LaneProtocol newProtocol() {
+  WorkerProtocol newProtocol() {
     return settings.daxEndpoints().isEmpty()
         ? new HttpProtocol(this)
         : new DaxProtocol(settings, daxSigner, request);
@@ -238,7 +238,7 @@ final class LoadDriver implements Runnable {
     return head;
   }
 
-  /** Returns the array in which all lanes write the JSON of a request. */
+  /** Returns the array in which all workers write the JSON of a request. */
   byte[] jsonBuffer(int bytes) {
     if (json.length < bytes) {
       json = new byte[bytes];
@@ -246,7 +246,7 @@ final class LoadDriver implements Runnable {
     return json;
   }
 
-  /** Returns the empty buffer that all lanes share. */
+  /** Returns the empty buffer that all workers share. */
   ByteBuffer requestBuffer(int bytes) {
     if (request.capacity() < bytes) {
       request = ByteBuffer.allocateDirect(bytes);

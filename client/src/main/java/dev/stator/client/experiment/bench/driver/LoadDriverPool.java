@@ -31,25 +31,25 @@ public final class LoadDriverPool implements LoadCounters {
     var crew = new LoadDriverPool();
     int first = 0;
     for (int number = 0; number < size.drivers(); number++) {
-      int lanes = (size.lanes() - first) / (size.drivers() - number);
+      int workers = (size.workers() - first) / (size.drivers() - number);
       var meter = new Meter(onWriteAcknowledged, settings);
       var driver =
-          new LoadDriver(settings, work, meter, first, lanes, stopAtNanos, size.seed() + number);
+          new LoadDriver(settings, work, meter, first, workers, stopAtNanos, size.seed() + number);
       var thread = new Thread(driver, "driver-" + number);
       thread.setDaemon(true);
       thread.setUncaughtExceptionHandler((who, error) -> crew.failure.compareAndSet(null, error));
       crew.meters.add(meter);
       crew.threads.add(thread);
-      first += lanes;
+      first += workers;
     }
     crew.threads.forEach(Thread::start);
     return crew;
   }
 
   /** The number of connections, and of the threads that drive them. */
-  public record Crew(int lanes, int drivers, long seed) {}
+  public record Crew(int workers, int drivers, long seed) {}
 
-  /** Waits until every lane has finished its work. */
+  /** Waits until every worker has finished its work. */
   public void await() throws InterruptedException {
     for (var thread : threads) {
       thread.join();

@@ -40,7 +40,7 @@ final class Meter {
   }
 
   /** Records an operation that ended at {@code now}. */
-  void ended(LaneOperation operation, Result result, long now, Work.Answer answer) {
+  void ended(WorkerOperation operation, Result result, long now, Work.Answer answer) {
     recordPattern(operation, result, now, answer);
     if (result == Result.ERROR) {
       if (!(testsOverload && operation.timedOut)) {
@@ -66,7 +66,7 @@ final class Meter {
   }
 
   private static void recordPattern(
-      LaneOperation operation, Result result, long now, Work.Answer answer) {
+      WorkerOperation operation, Result result, long now, Work.Answer answer) {
     var pattern = operation.pattern;
     if (pattern == null) {
       return;

@@ -19,22 +19,22 @@ public final class OpenConnections implements AutoCloseable {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(20);
   private static final int PROGRESS_STEP = 500;
 
-  private final Map<HostPort, Queue<LaneConnection>> byEndpoint = new ConcurrentHashMap<>();
+  private final Map<HostPort, Queue<WorkerConnection>> byEndpoint = new ConcurrentHashMap<>();
 
-  /** Opens connections for so many lanes, one at a time. Skips endpoints without TLS. */
-  public void open(DriverSettings settings, int lanes, Consumer<String> progress) {
+  /** Opens connections for so many workers, one at a time. Skips endpoints without TLS. */
+  public void open(DriverSettings settings, int workers, Consumer<String> progress) {
     var endpoints = settings.endpoints();
     if (!endpoints.stream().allMatch(HostPort::tls)) {
       return;
     }
     var context = settings.routers().security().authorities().context();
     try (var selector = Selector.open()) {
-      for (int lane = 0; lane < lanes; lane++) {
-        if (lane % PROGRESS_STEP == 0) {
-          progress.accept("opening TLS connections: " + lane + " of " + lanes);
+      for (int worker = 0; worker < workers; worker++) {
+        if (worker % PROGRESS_STEP == 0) {
+          progress.accept("opening TLS connections: " + worker + " of " + workers);
         }
-        var endpoint = endpoints.get(lane % endpoints.size());
-        var connection = new LaneConnection(endpoint, context, selector, null);
+        var endpoint = endpoints.get(worker % endpoints.size());
+        var connection = new WorkerConnection(endpoint, context, selector, null);
         connection.establish(HANDSHAKE_TIMEOUT);
         byEndpoint.computeIfAbsent(endpoint, _ -> new ConcurrentLinkedQueue<>()).add(connection);
       }
@@ -43,14 +43,14 @@ public final class OpenConnections implements AutoCloseable {
     }
   }
 
-  @Nullable LaneConnection take(HostPort endpoint) {
+  @Nullable WorkerConnection take(HostPort endpoint) {
     var connections = byEndpoint.get(endpoint);
     return connections == null ? null : connections.poll();
   }
 
   @Override
   public void close() {
-    byEndpoint.values().forEach(connections -> connections.forEach(LaneConnection::close));
+    byEndpoint.values().forEach(connections -> connections.forEach(WorkerConnection::close));
     byEndpoint.clear();
   }
 }

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Schedules an open loop: operation i is due at start + i / rate, even if earlier ones are still in
- * flight. Latency counts from that time, also if every lane was busy. Thread-safe.
+ * flight. Latency counts from that time, also if every worker was busy. Thread-safe.
  */
 public final class Pacer {
   private final long startNanos;

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.bench.transact;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.bench.transact.TransactionSettings.TokenPlacement;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -27,25 +27,25 @@ public final class TransactWork implements Work {
   public TransactWork(
       TransactionKeys keys,
       @Nullable TablePartitions partitions,
-      int laneCount,
+      int workerCount,
       long seed,
       long writtenBefore) {
     this.partitions = partitions;
     this.keys = keys;
-    this.random = new SplittableRandom[laneCount];
-    Arrays.setAll(random, lane -> new SplittableRandom(seed + lane));
-    this.sequences = new long[laneCount];
-    Arrays.setAll(sequences, lane -> writtenBefore + lane);
+    this.random = new SplittableRandom[workerCount];
+    Arrays.setAll(random, worker -> new SplittableRandom(seed + worker));
+    this.sequences = new long[workerCount];
+    Arrays.setAll(sequences, worker -> writtenBefore + worker);
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
+  public boolean next(int worker, WorkerOperation operation) {
     if (operation.transactionKeys.length == 0) {
       operation.transactionKeys = new long[keys.settings().items()];
     }
-    keys.choose(lane, random[lane], operation.transactionKeys);
-    sequences[lane] += sequences.length;
-    operation.set(Op.TRANSACT, operation.transactionKeys[0], sequences[lane]);
+    keys.choose(worker, random[worker], operation.transactionKeys);
+    sequences[worker] += sequences.length;
+    operation.set(Op.TRANSACT, operation.transactionKeys[0], sequences[worker]);
     var tokens = keys.settings().tokens();
     if (partitions != null && tokens != TokenPlacement.ANY) {
       long items = partitions.partitionId(RequestTemplate.partitionKey(operation.key));
@@ -57,7 +57,7 @@ public final class TransactWork implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (result == Result.CONFLICT) {
       conflicts.increment();
     }

@@ -9,12 +9,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the items of each transaction. Every key belongs to one lane, and a lane runs one
+ * Chooses the items of each transaction. Every key belongs to one worker, and a worker runs one
  * transaction at a time, so transactions conflict only on the one shared key. Thread-safe.
  */
 public final class TransactionKeys {
   private final TransactionSettings settings;
-  private final int laneCount;
+  private final int workerCount;
 
   /** The keys of each partition. The first key of the first partition is the shared one. */
   private final int[][] keys;
@@ -23,9 +23,12 @@ public final class TransactionKeys {
    * @param partitionOfKey the partition ID of each key from 0 to {@code keyCount - 1}
    */
   public TransactionKeys(
-      TransactionSettings settings, int keyCount, int laneCount, LongUnaryOperator partitionOfKey) {
+      TransactionSettings settings,
+      int keyCount,
+      int workerCount,
+      LongUnaryOperator partitionOfKey) {
     this.settings = settings;
-    this.laneCount = laneCount;
+    this.workerCount = workerCount;
     var byPartition = new TreeMap<Long, IntStream.Builder>();
     for (int key = 0; key < keyCount; key++) {
       byPartition
@@ -40,15 +43,15 @@ public final class TransactionKeys {
           "Use a new table with --partitions, or use --placement single.");
     }
     int needed = Math.ceilDiv(settings.items(), partitionsPerTransaction());
-    if (Arrays.stream(keys).anyMatch(partition -> keysPerLane(partition) < needed)) {
+    if (Arrays.stream(keys).anyMatch(partition -> keysPerWorker(partition) < needed)) {
       throw CommandFailure.usage(
           "Each connection needs " + needed + " keys of its own in each partition.",
           "Increase --keys.");
     }
   }
 
-  private int keysPerLane(int[] partition) {
-    return (partition.length - 1) / laneCount;
+  private int keysPerWorker(int[] partition) {
+    return (partition.length - 1) / workerCount;
   }
 
   public TransactionSettings settings() {
@@ -60,17 +63,17 @@ public final class TransactionKeys {
     return settings.placement() == Placement.SPREAD ? Math.min(settings.items(), keys.length) : 1;
   }
 
-  /** Fills {@code chosen} with the distinct keys of the lane's next transaction. */
-  public void choose(int lane, RandomGenerator random, long[] chosen) {
+  /** Fills {@code chosen} with the distinct keys of the worker's next transaction. */
+  public void choose(int worker, RandomGenerator random, long[] chosen) {
     boolean contended = random.nextDouble(100) < settings.contentionPercent();
     int firstPartition = contended ? 0 : random.nextInt(keys.length);
     int partitions = partitionsPerTransaction();
     for (int part = 0; part < partitions; part++) {
       int[] partition = keys[(firstPartition + part) % keys.length];
-      int slots = keysPerLane(partition);
+      int slots = keysPerWorker(partition);
       int slot = random.nextInt(slots);
       for (int item = part; item < chosen.length; item += partitions) {
-        chosen[item] = partition[1 + slot * laneCount + lane];
+        chosen[item] = partition[1 + slot * workerCount + worker];
         slot = (slot + 1) % slots;
       }
     }

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.workload;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,27 +23,27 @@ public final class Churn implements Work {
   /**
    * @param rows items of a collection
    */
-  public Churn(long keys, long rows, int laneCount) {
+  public Churn(long keys, long rows, int workerCount) {
     this.keys = keys;
     this.rows = rows;
-    this.inserted = new long[laneCount];
+    this.inserted = new long[workerCount];
     Arrays.fill(inserted, -1);
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    long key = inserted[lane];
+  public boolean next(int worker, WorkerOperation operation) {
+    long key = inserted[worker];
     if (key >= 0 && key % rows < rows - KEPT) {
-      inserted[lane] = -1;
+      inserted[worker] = -1;
       operation.set(Op.DELETE, key, 0);
       return true;
     }
     key = taken.getAndIncrement();
-    inserted[lane] = key;
+    inserted[worker] = key;
     operation.set(Op.PUT, key, 0);
     return key < keys;
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {}
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {}
 }

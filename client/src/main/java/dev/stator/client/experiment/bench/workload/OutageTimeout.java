@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.bench.workload;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -25,19 +25,19 @@ public final class OutageTimeout implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    while (work.next(lane, operation)) {
+  public boolean next(int worker, WorkerOperation operation) {
+    while (work.next(worker, operation)) {
       if (!expired) {
         return true;
       }
-      work.done(lane, operation, Result.ERROR, () -> "not sent, because all requests fail");
+      work.done(worker, operation, Result.ERROR, () -> "not sent, because all requests fail");
     }
     return false;
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    work.done(lane, operation, result, answer);
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    work.done(worker, operation, result, answer);
     if (result != Result.ERROR) {
       servedAtNanos = nanoTime.getAsLong();
     } else if (nanoTime.getAsLong() - servedAtNanos >= TIMEOUT.toNanos()) {

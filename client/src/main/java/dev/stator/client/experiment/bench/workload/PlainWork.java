@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.bench.workload;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.bench.keys.KeyChooser;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Picks operations from a mix and keys from a distribution. Any lane may use any key. */
+/** Picks operations from a mix and keys from a distribution. Any worker may use any key. */
 public final class PlainWork implements Work {
   private static final String SCANNED_COUNT = "\"ScannedCount\":";
 
@@ -28,34 +28,34 @@ public final class PlainWork implements Work {
       OperationMix workload,
       KeyChooser chooser,
       InsertCounter inserts,
-      int laneCount,
+      int workerCount,
       long seed,
       long writtenBefore) {
     this.workload = workload;
     this.chooser = chooser;
     this.inserts = inserts;
-    this.random = new SplittableRandom[laneCount];
-    Arrays.setAll(random, lane -> new SplittableRandom(seed + lane));
-    this.sequences = new long[laneCount];
-    Arrays.setAll(sequences, lane -> writtenBefore + lane);
+    this.random = new SplittableRandom[workerCount];
+    Arrays.setAll(random, worker -> new SplittableRandom(seed + worker));
+    this.sequences = new long[workerCount];
+    Arrays.setAll(sequences, worker -> writtenBefore + worker);
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    sequences[lane] += sequences.length;
-    var op = workload.pick(random[lane]);
+  public boolean next(int worker, WorkerOperation operation) {
+    sequences[worker] += sequences.length;
+    var op = workload.pick(random[worker]);
     operation.set(
-        op, op == Op.INSERT ? inserts.begin() : chooser.next(random[lane]), sequences[lane]);
+        op, op == Op.INSERT ? inserts.begin() : chooser.next(random[worker]), sequences[worker]);
     if (op == Op.UPDATE || op == Op.READ_MODIFY_WRITE) {
-      operation.field = random[lane].nextInt(YcsbWorkload.FIELDS);
+      operation.field = random[worker].nextInt(YcsbWorkload.FIELDS);
     } else if (op == Op.RANGE_QUERY) {
-      operation.limit = 1 + random[lane].nextInt(YcsbWorkload.SCAN_LENGTH_MAX);
+      operation.limit = 1 + random[worker].nextInt(YcsbWorkload.SCAN_LENGTH_MAX);
     }
     return true;
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (operation.op == Op.INSERT) {
       inserts.end(operation.key);
     } else if (result == Result.OK && operation.op == Op.READ_MODIFY_WRITE) {

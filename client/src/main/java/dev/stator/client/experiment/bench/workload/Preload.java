@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.workload;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class Preload implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
+  public boolean next(int worker, WorkerOperation operation) {
     long key = taken.getAndIncrement();
     operation.set(Op.PUT, key, 0);
     operation.body = requests == null ? null : requests.apply(key);
@@ -31,5 +31,5 @@ public final class Preload implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {}
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {}
 }

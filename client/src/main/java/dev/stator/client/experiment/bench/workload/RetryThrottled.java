@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.bench.workload;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 
 /**
  * Repeats operations that are still throttled after the SDK's retries. The initial load and the
@@ -16,24 +16,24 @@ public final class RetryThrottled implements Work {
   private final int[] repeats;
   private volatile boolean gaveUp;
 
-  public RetryThrottled(Work work, int laneCount) {
+  public RetryThrottled(Work work, int workerCount) {
     this.work = work;
-    this.repeats = new int[laneCount];
+    this.repeats = new int[workerCount];
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
-    return !gaveUp && (repeats[lane] > 0 || work.next(lane, operation));
+  public boolean next(int worker, WorkerOperation operation) {
+    return !gaveUp && (repeats[worker] > 0 || work.next(worker, operation));
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (result != Result.THROTTLED) {
-      repeats[lane] = 0;
-      work.done(lane, operation, result, answer);
-    } else if (++repeats[lane] > REPEATS_MAX) {
+      repeats[worker] = 0;
+      work.done(worker, operation, result, answer);
+    } else if (++repeats[worker] > REPEATS_MAX) {
       gaveUp = true;
-      work.done(lane, operation, result, answer);
+      work.done(worker, operation, result, answer);
     }
   }
 

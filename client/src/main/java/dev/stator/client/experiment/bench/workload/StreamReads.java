@@ -3,10 +3,10 @@ package dev.stator.client.experiment.bench.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.client.support.http.DynamoReply;
@@ -84,7 +84,7 @@ public final class StreamReads implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
+  public boolean next(int worker, WorkerOperation operation) {
     int index = Math.floorMod(reads.getAndIncrement(), shards.size());
     var shard = shards.get(index);
     boolean renew = nanoTime.getAsLong() - shard.issuedAtNanos() >= ITERATOR_AGE_MAX.toNanos();
@@ -94,7 +94,7 @@ public final class StreamReads implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     if (operation.op == Op.GET_SHARD_ITERATOR && result == Result.OK) {
       int index = (int) operation.key;
       String records = recordsRequest(new DynamoReply(200, answer.text()).json(), limit);

@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.bench.workload;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
@@ -61,12 +61,12 @@ public final class VectorSearches implements Work {
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
+  public boolean next(int worker, WorkerOperation operation) {
     operation.set(Op.SEARCH_VECTORS, 0, 0);
     operation.body = requests.get(Math.floorMod(searches.getAndIncrement(), REQUESTS));
     return true;
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {}
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {}
 }

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.workload.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.workload.value.DrawContext;
 import dev.stator.client.experiment.workload.value.Value;
 import dev.stator.proto.json.JsonMappers;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * The JSON of a request as bytes with gaps. An operation draws one position for each slot, and
  * keeps only those: every attempt writes the same bytes from them. Immutable.
  */
-public final class CompiledRequest implements LaneOperation.Template {
+public final class CompiledRequest implements WorkerOperation.Template {
   /** The text between these two gaps is encoded in base64. */
   static final int BASE64_START = -1;
 

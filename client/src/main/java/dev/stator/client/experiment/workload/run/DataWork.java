@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.workload.run;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.workload.Requests;
 import dev.stator.client.experiment.workload.value.DrawContext;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class DataWork implements Work {
 
   /** Synchronized, so that an item gets the same sequence numbers in every run. */
   @Override
-  public synchronized boolean next(int lane, LaneOperation operation) {
+  public synchronized boolean next(int worker, WorkerOperation operation) {
     if (next == data.items() || failure != null) {
       return false;
     }
@@ -39,7 +39,7 @@ final class DataWork implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
     data.request().release(operation.positions, context);
     if (result != Result.OK && failure == null) {
       failure = answer.text();

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.workload.run;
 
 import dev.stator.client.experiment.bench.LoggedWork;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.client.experiment.result.ResultRecorder;
 import dev.stator.client.experiment.traffic.ApiCall;
@@ -48,7 +48,7 @@ final class PatternWork implements Work {
       DrawContext context,
       ResultRecorder recorder,
       @Nullable TrafficLog traffic,
-      int lanes,
+      int workers,
       long startNanos) {
     for (var pattern : requests.patterns()) {
       var op = pattern.request().op();
@@ -67,14 +67,14 @@ final class PatternWork implements Work {
     this.offset = context.random(0).nextLong();
     this.startNanos = startNanos;
     this.traffic = traffic;
-    this.chosen = new int[lanes];
+    this.chosen = new int[workers];
   }
 
   @Override
-  public boolean next(int lane, LaneOperation operation) {
+  public boolean next(int worker, WorkerOperation operation) {
     long number = operations.incrementAndGet();
-    chosen[lane] = weights.pick(((offset + number * GOLDEN_RATIO) >>> 11) * 0x1p-53);
-    var entry = entries.get(chosen[lane]);
+    chosen[worker] = weights.pick(((offset + number * GOLDEN_RATIO) >>> 11) * 0x1p-53);
+    var entry = entries.get(chosen[worker]);
     var request = entry.pattern().request();
     long[] positions = operation.setGenerated(request.op(), request);
     request.draw(
@@ -84,8 +84,8 @@ final class PatternWork implements Work {
   }
 
   @Override
-  public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    var entry = entries.get(chosen[lane]);
+  public void done(int worker, WorkerOperation operation, Result result, Answer answer) {
+    var entry = entries.get(chosen[worker]);
     entry.pattern().request().release(operation.positions, context);
     if (result == Result.OK && (operation.op == Op.GET || operation.op == Op.QUERY)) {
       entry.reads().increment();

@@ -47,7 +47,7 @@ public final class WorkloadRun {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
-  private static final int DATA_LANES = 32;
+  private static final int DATA_WORKERS = 32;
 
   /**
    * @param connections the most operations in flight
@@ -132,8 +132,8 @@ public final class WorkloadRun {
     var drivers =
         LoadDriverPool.start(
             settings(RetryPolicy.SDK, null),
-            new RetryThrottled(work, DATA_LANES),
-            new LoadDriverPool.Crew(DATA_LANES, 1, plan.seed()),
+            new RetryThrottled(work, DATA_WORKERS),
+            new LoadDriverPool.Crew(DATA_WORKERS, 1, plan.seed()),
             _ -> {},
             Long.MAX_VALUE);
     long items = 0;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.check.CounterLedger.Counts;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import org.junit.jupiter.api.Test;
 
 class CounterLedgerTest {
@@ -18,7 +18,7 @@ class CounterLedgerTest {
 
   /** One request for {@link #KEY} that has begun. */
   private final class Request implements Work {
-    private final LaneOperation operation = new LaneOperation();
+    private final WorkerOperation operation = new WorkerOperation();
     private final Work tracked = ledger.track(this, 1);
 
     Request(Op op) {
@@ -31,12 +31,12 @@ class CounterLedgerTest {
     }
 
     @Override
-    public boolean next(int lane, LaneOperation next) {
+    public boolean next(int worker, WorkerOperation next) {
       return true;
     }
 
     @Override
-    public void done(int lane, LaneOperation ended, Result result, Answer answer) {}
+    public void done(int worker, WorkerOperation ended, Result result, Answer answer) {}
   }
 
   @Test
@@ -103,7 +103,7 @@ class CounterLedgerTest {
 
   private void readFinally(Result result, String response) {
     var readBack = ledger.finalReadBack(1, () -> true);
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     assertTrue(readBack.next(0, operation));
     assertEquals(KEY, operation.key);
     readBack.done(0, operation, result, () -> response);

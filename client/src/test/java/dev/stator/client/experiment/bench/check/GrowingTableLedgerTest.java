@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ class GrowingTableLedgerTest {
   private final GrowingTableLedger ledger =
       new GrowingTableLedger(new ScriptedWork(), new ItemKeys(4, 4), itemCount::get, 1, 500, true);
 
-  private LaneOperation insert(Result result) {
+  private WorkerOperation insert(Result result) {
     var insert = start(ledger, 0, Op.INSERT, itemCount.get());
     ledger.done(0, insert, result, () -> "");
     itemCount.incrementAndGet();

@@ -6,21 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.driver.ItemKeys;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import org.junit.jupiter.api.Test;
 
-/** Several lanes write one key. */
+/** Several workers write one key. */
 class KeyedLedgerTest {
   private final KeyedLedger ledger =
       new KeyedLedger(new ScriptedWork(), new ItemKeys(4, 1), 3, 500, true, false);
 
-  private LaneOperation start(int lane, Op op) {
-    return ScriptedWork.start(ledger, lane, op, 2);
+  private WorkerOperation start(int worker, Op op) {
+    return ScriptedWork.start(ledger, worker, op, 2);
   }
 
-  private LaneOperation put(Result result, boolean hadAmbiguousAttempt) {
+  private WorkerOperation put(Result result, boolean hadAmbiguousAttempt) {
     var put = start(0, Op.PUT);
     put.hadAmbiguousAttempt = hadAmbiguousAttempt;
     ledger.done(0, put, result, () -> "");

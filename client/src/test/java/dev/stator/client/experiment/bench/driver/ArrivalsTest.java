@@ -31,7 +31,7 @@ class ArrivalsTest {
   }
 
   @Test
-  void aBurstThatFoundNoLaneIsNotSentLater() {
+  void aBurstThatFoundNoWorkerIsNotSentLater() {
     var arrivals = new Arrivals(START, new long[] {100_000, 10});
     assertEquals(List.of(1300L, 1400L, 1500L), dueMillis(arrivals, 1500));
   }

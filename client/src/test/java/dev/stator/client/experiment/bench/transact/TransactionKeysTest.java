@@ -19,23 +19,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionKeysTest {
-  private static final int LANES = 4;
+  private static final int WORKERS = 4;
   private static final int SHARED_KEY = 0;
 
-  /** Returns 500 transactions of a lane. A key's partition is its remainder by 3. */
+  /** Returns 500 transactions of a worker. A key's partition is its remainder by 3. */
   private static List<List<Long>> transactions(
-      int items, Placement placement, double contention, int lane) {
+      int items, Placement placement, double contention, int worker) {
     var keys =
         new TransactionKeys(
             new TransactionSettings(items, placement, contention, TokenPlacement.ANY),
             100,
-            LANES,
+            WORKERS,
             key -> key % 3);
     var random = new SplittableRandom(Seeds.get());
     return Stream.generate(
             () -> {
               var chosen = new long[items];
-              keys.choose(lane, random, chosen);
+              keys.choose(worker, random, chosen);
               return Arrays.stream(chosen).boxed().toList();
             })
         .limit(500)
@@ -46,7 +46,7 @@ class TransactionKeysTest {
   @ValueSource(ints = {1, 2, 3, 8})
   void itemsAreDistinctAndPlacedAsRequested(int items) {
     for (var placement : List.of(Placement.SPREAD, Placement.SINGLE)) {
-      for (var keys : transactions(items, placement, 50, LANES - 1)) {
+      for (var keys : transactions(items, placement, 50, WORKERS - 1)) {
         assertEquals(items, Set.copyOf(keys).size(), keys.toString());
         assertEquals(
             placement == Placement.SINGLE ? 1 : Math.min(3, items),
@@ -57,14 +57,14 @@ class TransactionKeysTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 100})
-  void lanesShareAKeyOnlyUnderContention(int contention) {
-    var laneOfKey = new HashMap<Long, Integer>();
-    for (int lane = 0; lane < LANES; lane++) {
-      for (var keys : transactions(3, Placement.SPREAD, contention, lane)) {
+  void workersShareAKeyOnlyUnderContention(int contention) {
+    var workerOfKey = new HashMap<Long, Integer>();
+    for (int worker = 0; worker < WORKERS; worker++) {
+      for (var keys : transactions(3, Placement.SPREAD, contention, worker)) {
         assertEquals(contention == 100, keys.contains((long) SHARED_KEY));
         for (long key : keys) {
-          laneOfKey.putIfAbsent(key, lane);
-          assertTrue(key == SHARED_KEY || laneOfKey.get(key) == lane, "key " + key);
+          workerOfKey.putIfAbsent(key, worker);
+          assertTrue(key == SHARED_KEY || workerOfKey.get(key) == worker, "key " + key);
         }
       }
     }
@@ -74,6 +74,6 @@ class TransactionKeysTest {
   void impossiblePlacementsAreRejected() {
     assertThrows(CommandFailure.class, () -> transactions(9, Placement.SINGLE, 0, 0));
     var spread = new TransactionSettings(3, Placement.SPREAD, 0, TokenPlacement.ANY);
-    assertThrows(CommandFailure.class, () -> new TransactionKeys(spread, 100, LANES, key -> 7));
+    assertThrows(CommandFailure.class, () -> new TransactionKeys(spread, 100, WORKERS, key -> 7));
   }
 }

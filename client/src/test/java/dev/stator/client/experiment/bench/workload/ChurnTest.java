@@ -2,10 +2,10 @@ package dev.stator.client.experiment.bench.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -16,16 +16,16 @@ class ChurnTest {
   void everyItemIsInsertedAndAllButTheLastOfACollectionAreDeletedAfterwards() {
     var churn = new Churn(60, 30, 2);
     var present = new TreeSet<Long>();
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     int inserts = 0;
-    for (int lane = 0; lane < 2; lane = 1 - lane) {
-      if (!churn.next(lane, operation)) {
+    for (int worker = 0; worker < 2; worker = 1 - worker) {
+      if (!churn.next(worker, operation)) {
         break;
       }
       boolean insert = operation.op == Op.PUT;
       inserts += insert ? 1 : 0;
       assertEquals(true, insert ? present.add(operation.key) : present.remove(operation.key));
-      churn.done(lane, operation, Result.OK, NOTHING);
+      churn.done(worker, operation, Result.OK, NOTHING);
     }
     while (churn.next(0, operation) || churn.next(1, operation)) {
       assertEquals(Op.DELETE, operation.op);

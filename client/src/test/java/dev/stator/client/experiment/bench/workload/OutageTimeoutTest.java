@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.check.InsertLedger;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import org.junit.jupiter.api.Test;
 
 class OutageTimeoutTest {
@@ -15,7 +15,7 @@ class OutageTimeoutTest {
 
   @Test
   void aReadBackEndsDuringAnOutageAndCountsTheRestAsUnreadable() {
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     var ledger = new InsertLedger(Op.PUT, 1, 0);
     for (int i = 0; i < 100; i++) {
       ledger.next(0, operation);

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RetryThrottledTest {
   private final RetryThrottled work = new RetryThrottled(new Preload(10, null), 1);
-  private final LaneOperation operation = new LaneOperation();
+  private final WorkerOperation operation = new WorkerOperation();
 
   private long run(Result result) {
     assertTrue(work.next(0, operation));

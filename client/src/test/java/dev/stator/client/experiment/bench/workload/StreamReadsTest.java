@@ -3,9 +3,9 @@ package dev.stator.client.experiment.bench.workload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class StreamReadsTest {
   @Test
   void anOldIteratorIsRenewedWithinOneOperation() {
     var work = new StreamReads(List.of(new StreamReads.Shard("renew", "read", 0)), 7, () -> now);
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     work.next(0, operation);
     assertEquals("read", operation.body);
 

@@ -2,9 +2,9 @@ package dev.stator.client.experiment.bench.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.WorkerOperation;
 import dev.stator.client.experiment.bench.keys.KeyChooser;
 import dev.stator.testing.Seeds;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ class YcsbWorkloadTest {
             OperationMix.of(name, ""), new KeyChooser.Uniform(100), inserts, 1, Seeds.get(), 0);
     var requests = new HashMap<Op, Integer>();
     var limits = new TreeSet<Integer>();
-    var operation = new LaneOperation();
+    var operation = new WorkerOperation();
     for (int i = 0; i < OPERATIONS; i++) {
       work.next(0, operation);
       requests.merge(operation.op == Op.READ_MODIFY_WRITE ? Op.GET : operation.op, 1, Integer::sum);

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A tenant's entries run in order until one has waited too long. In that order, every later
  * entry could run just as its client gives up. So the newest runs first, until the tenant's backlog
  * is small enough to be served in time. This causes more refusals, because the whole backlog
- * expires. A lane can therefore tolerate a longer backlog while its clients keep waiting.
+ * expires. A queue can therefore tolerate a longer backlog while its clients keep waiting.
  *
  * <p>A tenant's retries are queued apart, with a small share. Clients repeat a burst's requests for
  * many seconds after it, and would otherwise cause new requests to be refused and repeated too.
  */
-final class FairLane<T extends AdmissionQueue.Entry> {
+final class FairQueue<T extends AdmissionQueue.Entry> {
   private static final long PERIOD_NANOS = AdmissionQueue.WAIT_NANOS_MAX / 2;
 
   /** A tenant's clients count as timing out if they abandon one entry for so many served ones. */
@@ -30,7 +30,7 @@ final class FairLane<T extends AdmissionQueue.Entry> {
 
   private record Retries(Object tenant) {}
 
-  /** The weighted cost that this lane has received. {@link AdmissionQueue} maintains it. */
+  /** The weighted cost that this queue has received. {@link AdmissionQueue} maintains it. */
   long position;
 
   private final Map<Object, Flow> flows = new HashMap<>();
@@ -42,7 +42,7 @@ final class FairLane<T extends AdmissionQueue.Entry> {
   /**
    * @param toleratedBacklogNanos a backlog that can be served in this time keeps its order
    */
-  FairLane(long toleratedBacklogNanos) {
+  FairQueue(long toleratedBacklogNanos) {
     this.toleratedPeriods = (int) Math.max(1, toleratedBacklogNanos / PERIOD_NANOS);
   }
 

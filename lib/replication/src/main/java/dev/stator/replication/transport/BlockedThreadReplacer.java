@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A step enters Ratis, which takes its group's monitor. That rarely blocks, but the monitor can
  * be held during an fsync and cannot be tried. Handing every step to another thread would cost a
- * context switch each. So the loop runs its steps itself, and the watchdog replaces a thread that
- * it finds in the same step twice. The replaced thread ends when its step does.
+ * context switch each. So the loop runs its steps itself, and this class replaces a thread that it
+ * finds in the same step twice. The replaced thread ends when its step does.
  *
- * <p>The watchdog sleeps while no step runs.
+ * <p>The checking thread sleeps while no step runs.
  */
-final class StallWatchdog implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
+final class BlockedThreadReplacer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockedThreadReplacer.class);
   private static final Duration PERIOD = Duration.ofMillis(10);
   private static final Duration IDLE = Duration.ofHours(1);
 

@@ -11,49 +11,49 @@ import java.util.UUID;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-class StallDetectorTest {
+class ReplicationLivenessTest {
   private static final UUID GROUP = new UUID(0, 1);
 
   private long nanos;
-  private final StallDetector detector = new StallDetector(() -> nanos);
+  private final ReplicationLiveness liveness = new ReplicationLiveness(() -> nanos);
 
   @Test
   void committedEntriesThatAreNeverAppliedFailLiveness() {
     observePastTheLimit(1_000, _ -> 5, true);
-    assertNotNull(detector.notAliveBecause());
+    assertNotNull(liveness.notAliveBecause());
   }
 
   @Test
   void slowIdleAndStoppedReplicasDoNot() {
     observePastTheLimit(1_000, second -> second / 200, true);
-    assertNull(detector.notAliveBecause());
+    assertNull(liveness.notAliveBecause());
     observePastTheLimit(5, _ -> 5, true);
-    assertNull(detector.notAliveBecause());
+    assertNull(liveness.notAliveBecause());
     observePastTheLimit(1_000, _ -> 5, false);
-    assertNull(detector.notAliveBecause());
+    assertNull(liveness.notAliveBecause());
   }
 
   @Test
   void aPauseDoesNotFailLiveness() {
     nanos += Duration.ofDays(7).toNanos();
-    assertNull(detector.notAliveBecause());
+    assertNull(liveness.notAliveBecause());
   }
 
   @Test
   void aSilentTimerFailsLivenessUntilItRunsAgain() {
-    for (int second = 0; second <= StallDetector.OBSERVATIONS_MAX; second++) {
-      assertNull(detector.notAliveBecause());
+    for (int second = 0; second <= ReplicationLiveness.OBSERVATIONS_MAX; second++) {
+      assertNull(liveness.notAliveBecause());
       nanos += Duration.ofSeconds(1).toNanos();
     }
-    assertNotNull(detector.notAliveBecause());
-    detector.observe(Map.of());
-    assertNull(detector.notAliveBecause());
+    assertNotNull(liveness.notAliveBecause());
+    liveness.observe(Map.of());
+    assertNull(liveness.notAliveBecause());
   }
 
   private void observePastTheLimit(long committed, LongUnaryOperator appliedAt, boolean alive) {
-    for (int second = 0; second <= StallDetector.OBSERVATIONS_MAX; second++) {
+    for (int second = 0; second <= ReplicationLiveness.OBSERVATIONS_MAX; second++) {
       long applied = appliedAt.applyAsLong(second);
-      detector.observe(
+      liveness.observe(
           Map.of(
               GROUP,
               new GroupStatus(

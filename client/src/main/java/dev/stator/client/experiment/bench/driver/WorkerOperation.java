@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A lane's current operation. One object per lane is reused for all of its operations. */
-public final class LaneOperation {
+/** A worker's current operation. One object per worker is reused for all of its operations. */
+public final class WorkerOperation {
   public Op op = Op.GET;
   public long key;
   public long sequence;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Detects a stuck apply thread or timer thread. Neither waits for a peer, and the limit is far
  * above any delay that load causes. Thread-safe.
  */
-public final class StallDetector {
+public final class ReplicationLiveness {
   /** Counted in observations, one a second, so that a suspended machine is not a stall. */
   static final int OBSERVATIONS_MAX = 300;
 
@@ -29,7 +29,7 @@ public final class StallDetector {
   private long silentNanos;
   private @Nullable UUID stuckGroup;
 
-  public StallDetector(LongSupplier nanoClock) {
+  public ReplicationLiveness(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
     this.checkedNanos = nanoClock.getAsLong();
   }

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  * because a thread that waits for the disk may hold them. To Raft a resignation is only lost
  * messages: the commit rule, votes and leases do not change.
  */
-final class StallFailover {
-  private static final Logger LOG = LoggerFactory.getLogger(StallFailover.class);
+final class LeaderResignation {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderResignation.class);
 
   private final RatisLog log;
   private final Replica<?> replica;
@@ -57,7 +57,7 @@ final class StallFailover {
    * @param executor must not limit its threads, nor use virtual ones, whose carriers a disk can
    *     block
    */
-  StallFailover(RatisLog log, Replica<?> replica, GroupStorage storage, Executor executor) {
+  LeaderResignation(RatisLog log, Replica<?> replica, GroupStorage storage, Executor executor) {
     this.log = log;
     this.replica = replica;
     this.storage = storage;
@@ -66,7 +66,7 @@ final class StallFailover {
 
   /** Whether a replica must not campaign, because it could not serve. */
   static boolean isStalled(RaftServer.Division division) {
-    var current = RatisStateMachine.of(division).stallFailover().timer;
+    var current = RatisStateMachine.of(division).resignation().timer;
     return current != null && current.isStalled();
   }
 

@@ -17,8 +17,8 @@ import tlschannel.ClientTlsChannel;
 import tlschannel.NeedsReadException;
 import tlschannel.NeedsWriteException;
 
-/** A lane's non-blocking connection, with or without TLS. Used only by its driver's thread. */
-final class LaneConnection implements AutoCloseable {
+/** A worker's non-blocking connection, with or without TLS. Used only by its driver's thread. */
+final class WorkerConnection implements AutoCloseable {
   private final SocketChannel socket;
   private final ByteChannel channel;
   private SelectionKey key;
@@ -30,8 +30,8 @@ final class LaneConnection implements AutoCloseable {
    *
    * @param context null for a connection without TLS
    */
-  LaneConnection(
-      HostPort endpoint, @Nullable SSLContext context, Selector selector, @Nullable Lane lane)
+  WorkerConnection(
+      HostPort endpoint, @Nullable SSLContext context, Selector selector, @Nullable Worker worker)
       throws IOException {
     var address = endpoint.socketAddress();
     if (address.isUnresolved()) {
@@ -44,7 +44,7 @@ final class LaneConnection implements AutoCloseable {
       boolean connected = socket.connect(address);
       key =
           socket.register(
-              selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, lane);
+              selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, worker);
     } catch (IOException e) {
       socket.close();
       throw e;
@@ -92,8 +92,8 @@ final class LaneConnection implements AutoCloseable {
     return false;
   }
 
-  void assign(Selector selector, Lane lane) throws IOException {
-    key = socket.register(selector, SelectionKey.OP_READ, lane);
+  void assign(Selector selector, Worker worker) throws IOException {
+    key = socket.register(selector, SelectionKey.OP_READ, worker);
   }
 
   void unassign() {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * One simulated client, with one connection and at most one operation in flight. Like an AWS SDK,
  * it retries with the same invocation ID. Only its driver's thread uses it.
  */
-final class Lane {
-  /** For all lanes of a driver. */
+final class Worker {
+  /** For all workers of a driver. */
   private static final long UNPROCESSED_CHARS_MAX = 32 << 20;
 
   private enum Phase {
@@ -27,8 +27,8 @@ final class Lane {
 
   private final LoadDriver driver;
   private final int number;
-  private final LaneOperation operation = new LaneOperation();
-  private final LaneProtocol protocol;
+  private final WorkerOperation operation = new WorkerOperation();
+  private final WorkerProtocol protocol;
 
   private Phase phase = Phase.WAITING_TO_BEGIN;
   private long dueNanos;
@@ -36,12 +36,12 @@ final class Lane {
   private int endpoint;
   private boolean sent;
   private int unprocessedChars;
-  private @Nullable LaneConnection connection;
+  private @Nullable WorkerConnection connection;
 
   /** Why the latest attempt failed; null if it is in progress, was served or was throttled. */
   private @Nullable String failure;
 
-  Lane(LoadDriver driver, int number) {
+  Worker(LoadDriver driver, int number) {
     this.driver = driver;
     this.number = number;
     this.endpoint = number % driver.settings.endpoints().size();
@@ -183,7 +183,7 @@ final class Lane {
       return;
     } else {
       var context = router().tls() ? driver.tlsContext() : null;
-      opened = new LaneConnection(router(), context, driver.selector, this);
+      opened = new WorkerConnection(router(), context, driver.selector, this);
     }
     connection = opened;
     protocol.connected();
@@ -192,7 +192,7 @@ final class Lane {
     }
   }
 
-  private void send(LaneConnection to) throws IOException {
+  private void send(WorkerConnection to) throws IOException {
     phase = Phase.AWAITING_ANSWER;
     long invocation = ((long) number << 40) | (requests & 0xFF_FFFF_FFFFL);
     to.send(protocol.request(operation, invocation, router()));
@@ -217,7 +217,7 @@ final class Lane {
     }
   }
 
-  private void receive(LaneConnection open) throws IOException {
+  private void receive(WorkerConnection open) throws IOException {
     int length;
     do {
       var bytes = driver.received.clear();
