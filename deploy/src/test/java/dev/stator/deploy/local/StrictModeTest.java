@@ -127,6 +127,10 @@ class StrictModeTest {
 
   private HttpResponse<String> post(String target, String members, int attempt) throws Exception {
     String body = "{'TableName':'" + table + "'" + (members.isEmpty() ? "" : ",") + members + "}";
+    return postBody(target, body, attempt);
+  }
+
+  private HttpResponse<String> postBody(String target, String body, int attempt) throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + cluster.address()))
             .header(
@@ -193,6 +197,26 @@ class StrictModeTest {
           return count(false) < written.get();
         });
     Await.until("reads are current", () -> count(false) == written.get());
+  }
+
+  @Test
+  void theCountOfAGlobalIndexIncludesTheWritesBeforeTheDelaysEnded() throws Exception {
+    call(
+        "UpdateTable",
+        """
+        'AttributeDefinitions':[{'AttributeName':'n','AttributeType':'N'}],
+        'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'global','Projection':{'ProjectionType':'ALL'},
+        'KeySchema':[{'AttributeName':'n','KeyType':'HASH'}]}}]
+        """);
+    String index = "/Table/GlobalSecondaryIndexes/0/";
+    Await.until(
+        "the index is active",
+        () -> call("DescribeTable", "").at(index + "IndexStatus").asText().equals("ACTIVE"));
+    for (int written = 1; written <= 30; written++) {
+      call("PutItem", item(written, written));
+      assertEquals(200, postBody("Stator.EndDelays", "{}", 1).statusCode());
+      assertEquals(written, call("DescribeTable", "").at(index + "ItemCount").asInt());
+    }
   }
 
   /** After a write that changes nothing, the router evaluates the same rows as the node did. */

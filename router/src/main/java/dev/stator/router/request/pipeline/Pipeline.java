@@ -158,7 +158,7 @@ public final class Pipeline {
 
   /** Brings the item counts that strict mode reports for a table up to date. */
   public void updateItemCounts(TableRecord table) {
-    delays.counts().update(table, stats.of(table));
+    delays.counts().update(table, stats.afterPropagation(table));
   }
 
   /** Authorizes a plan that is only described to the caller, as by PartiQL's EXPLAIN. */

@@ -55,6 +55,12 @@ final class TableStatsReader {
     };
   }
 
+  /** The same, but in local mode the counts of global indexes include all earlier writes. */
+  TableStats afterPropagation(TableRecord table) {
+    storage.awaitGlobalIndexes(table.schema());
+    return of(table);
+  }
+
   private List<IndexBuild> builds(TableRecord table) {
     return table.schema().globalIndexes().stream().anyMatch(IndexSchema::backfilling)
         ? builds.apply(BUILDS_TIMEOUT).stream().filter(build -> build.isOf(table)).toList()

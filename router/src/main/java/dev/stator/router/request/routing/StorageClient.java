@@ -275,10 +275,15 @@ public final class StorageClient implements AutoCloseable {
       throw new IllegalArgumentException("The read is not for table " + schema.name());
     }
     if (eventualReadsFromLeader && schema.globalIndex(read.index()) != null) {
-      new GsiPropagationWaiter(this, pendingGsiWrites, schema).await();
+      awaitGlobalIndexes(schema);
     }
     boolean strong = isStrong(read.consistent());
     return new RangeWalk(this, strong, memory).run(strong ? read.asConsistent() : read);
+  }
+
+  /** In local mode, waits until this router's writes have reached the table's global indexes. */
+  public void awaitGlobalIndexes(TableSchema schema) {
+    new GsiPropagationWaiter(this, pendingGsiWrites, schema).await();
   }
 
   /**
