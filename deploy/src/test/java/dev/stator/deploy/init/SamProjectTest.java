@@ -2,7 +2,10 @@ package dev.stator.deploy.init;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.deploy.init.document.InitException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +124,39 @@ class SamProjectTest extends PlanFixture {
   }
 
   @Test
+  void aGlobalTableGetsTheSettingsOfTheProjectsRegion() throws Exception {
+    configure("''");
+    write(
+        "template.yaml",
+        """
+        Resources:
+          Orders:
+            Type: AWS::DynamoDB::GlobalTable
+            Properties:
+              BillingMode: PAY_PER_REQUEST
+              KeySchema: [{AttributeName: id, KeyType: HASH}]
+              AttributeDefinitions: [{AttributeName: id, AttributeType: S}]
+              Replicas:
+                - {Region: us-east-1, TableClass: STANDARD}
+                - {Region: eu-north-1, TableClass: STANDARD_INFREQUENT_ACCESS}
+        """);
+    assertEquals("STANDARD_INFREQUENT_ACCESS", tableClass());
+    choseRegion = true;
+    assertEquals("STANDARD", tableClass());
+  }
+
+  private String tableClass() throws InterruptedException {
+    return read("").getFirst().spec().request().path("TableClass").asText();
+  }
+
+  @Test
+  void theConfigurationAloneIsAnErrorThatNamesTheDirectory() throws IOException {
+    configure("''");
+    var error = assertThrows(InitException.class, () -> read("samconfig.toml"));
+    assertTrue(error.text().contains("Give --init the directory"), error.text());
+  }
+
+  @Test
   void aConfigurationInYamlCanNameATemplateWithNestedStacks() throws Exception {
     write(
         "samconfig.yaml",
@@ -142,6 +178,7 @@ class SamProjectTest extends PlanFixture {
           "Stage=test            | 13: Invalid TOML: expected a closing quote
           Stage=test             | 13: Invalid TOML: expected a value
           "Stage="test""         | 13: Invalid TOML: expected the end of the line
+          `\u00a0"Stage=test"`    | 13: Invalid TOML: the line has a no-break space
           "C:\\data"             | 13: Invalid TOML: expected an escape
           ["a=1" "b=2"]          | 13: Invalid TOML: expected a comma or ]
           ""~region = "other"    | 14: "region" is already set

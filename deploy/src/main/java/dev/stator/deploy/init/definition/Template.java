@@ -81,8 +81,9 @@ final class Template {
     return root.get(name);
   }
 
+  /** Returns the stack's region, which can differ from the server's. */
   String region() {
-    return deployment.region();
+    return source.region().apply(deployment.region());
   }
 
   static boolean hasType(Node resource, String type) {
@@ -342,7 +343,7 @@ final class Template {
     }
     String value =
         switch (name) {
-          case "AWS::Region" -> source.region().apply(deployment.region());
+          case "AWS::Region" -> region();
           case "AWS::AccountId" -> deployment.account();
           case "AWS::Partition" -> "aws";
           case "AWS::URLSuffix" -> "amazonaws.com";
@@ -350,9 +351,7 @@ final class Template {
           case "AWS::StackId" ->
               "arn:aws:cloudformation:%s:%s:stack/%s/00000000-0000-0000-0000-000000000000"
                   .formatted(
-                      source.region().apply(deployment.region()),
-                      deployment.account(),
-                      reference("AWS::StackName", use).text());
+                      region(), deployment.account(), reference("AWS::StackName", use).text());
           default -> throw use.error("There is no pseudo parameter " + quote(name));
         };
     return Node.of(use.place(), value);

@@ -225,7 +225,7 @@ final class TemplateTables {
                 .or(template.evaluate(shared, field -> IGNORED.contains(field.getKey()))));
   }
 
-  /** The table gets the settings of this region's replica, or else those of the first one. */
+  /** The table gets the settings of the replica in the stack's region, or else of the first one. */
   private Node globalTable(String id, Node properties) {
     var replicas = properties.require("Replicas");
     var replica =

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TomlDocument {
   private static final int DEPTH_MAX = 50;
+  private static final String NO_BREAK_SPACE = Character.toString(0xA0);
   private static final Pattern SPACE = Pattern.compile("[ \t]*+(?:#[^\n]*+)?");
   private static final Pattern BARE_KEY = Pattern.compile("[\\w-]++");
   private static final Pattern BARE_VALUE =
@@ -221,7 +222,11 @@ public final class TomlDocument {
   }
 
   private InitException expected(String what) {
-    return place().error("Invalid TOML: expected " + what);
+    return place()
+        .error(
+            text.startsWith(NO_BREAK_SPACE, position)
+                ? "Invalid TOML: the line has a no-break space. Replace it with a space"
+                : "Invalid TOML: expected " + what);
   }
 
   private Place place() {

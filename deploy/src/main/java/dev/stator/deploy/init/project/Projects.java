@@ -62,6 +62,10 @@ public final class Projects {
   /** Returns false if the file's name does not identify it as part of a project. */
   public boolean addFile(Path file) {
     rejectUnsupported(file);
+    if (SamConfig.FILES.contains(ProjectFiles.name(file))) {
+      throw new InitException(
+          file + ": This is the configuration of a SAM project. Give --init the directory.");
+    }
     if (SamProject.isConfiguredTemplate(file)) {
       note(
           file,

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The options that {@code sam deploy} takes from one environment of a samconfig file. */
 final class SamConfig {
+  static final List<String> FILES = List.of("samconfig.toml", "samconfig.yaml", "samconfig.yml");
+
   private static final String FILE_PREFIX = "file://";
   private static final String QUOTED = "\"(?:\\\\.|[^\"])*+\"|'(?:\\\\.|[^'])*+'";
   private static final Pattern ASSIGNMENT =
@@ -56,8 +58,7 @@ final class SamConfig {
   }
 
   static @Nullable Path find(Path directory) {
-    return SamProject.first(
-        directory, List.of("samconfig.toml", "samconfig.yaml", "samconfig.yml"));
+    return SamProject.first(directory, FILES);
   }
 
   /** An empty option is absent. */
