@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.deploy.init.document.InitException;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +124,25 @@ class SamProjectTest extends PlanFixture {
     configure("'Stage=test'");
     assertTables("template.yaml", "local-dev-us-east-1");
     assertNoted("The samconfig file beside it is ignored");
+  }
+
+  @Test
+  void theOutputOfSamBuildIsNotRead() throws Exception {
+    write("samconfig.toml", "default.deploy.parameters.template = '.aws-sam/build/template.yaml'");
+    assertTables("", "local-dev-us-east-1");
+  }
+
+  @Slow
+  @Test
+  void theServersRegionFlagOverridesTheProject() throws IOException {
+    configure("'Stage=in/valid'"); // The error has the table's name.
+    var command =
+        TestProcess.stator(
+            "local", "--in-memory", "--check-config", "--init=" + directory, "--region=us-east-1");
+    try (var process = TestProcess.start(command)) {
+      String output = process.awaitExit(Await.TIMEOUT).output();
+      assertTrue(output.contains("shop-in/valid-us-east-1"), output);
+    }
   }
 
   @Test

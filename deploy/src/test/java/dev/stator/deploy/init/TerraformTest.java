@@ -123,6 +123,28 @@ class TerraformTest extends PlanFixture {
   }
 
   @Test
+  void aSeparateIndexOfAProvisionedTableGetsItsCapacity() throws Exception {
+    use("state.json");
+    replace("state.json", "\"table_name\":\"shop-users\"", "\"table_name\":\"shop-orders\"");
+    replace(
+        "state.json",
+        "\"provisioned_throughput\":[]",
+        "\"provisioned_throughput\":[{\"read_capacity_units\":7,\"write_capacity_units\":8}]");
+    var index = read("").getFirst().spec().request().at("/GlobalSecondaryIndexes/1");
+    assertEquals(
+        "{\"ReadCapacityUnits\":7,\"WriteCapacityUnits\":8}",
+        index.path("ProvisionedThroughput").toString());
+  }
+
+  @Test
+  void aReplacedTableThatAwaitsItsDeletionIsSkipped() throws Exception {
+    use("state.json");
+    String address = "\"address\":\"aws_dynamodb_table.orders\",";
+    replace("state.json", address, address + "\"deposed_key\":\"5f1a09c2\",");
+    assertTables("", "shop-users", "events");
+  }
+
+  @Test
   void aDataSourceCreatesNoTable() throws Exception {
     use("state.json");
     replace("state.json", "\"managed\"", "\"data\"");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.stator.testing.Await;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
@@ -38,6 +39,7 @@ class FindJdkTest extends ScriptFixture {
   private String host;
   private volatile byte[] archive = {};
   private volatile int missingBytes;
+  private volatile int concurrentRequests = 1;
 
   @BeforeEach
   void start() throws IOException {
@@ -47,11 +49,13 @@ class FindJdkTest extends ScriptFixture {
         exchange -> {
           try (exchange) {
             requests.add(exchange.getRequestURI().getRawPath());
+            Await.until("all requests have arrived", () -> requests.size() >= concurrentRequests);
             exchange.sendResponseHeaders(200, archive.length);
             exchange.getResponseBody().write(archive, 0, archive.length - missingBytes);
             exchange.getResponseBody().flush();
           }
         });
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
     host = "127.0.0.1:" + server.getAddress().getPort();
     copy("deploy/bin/find-jdk", "stator_jdk_major=25", "stator_jdk_major=99");
@@ -80,6 +84,12 @@ class FindJdkTest extends ScriptFixture {
     jdk("my home/jdk-17", "17.0.2");
     jdk("my home/" + place, "99.0.1");
     assertEquals("found " + directory.resolve("my home/" + place) + "\n", run(FIND, 0));
+  }
+
+  @Test
+  void aLaterJdkIsAccepted() throws IOException {
+    jdk("my home/jdk-100", "100");
+    assertEquals("found " + directory.resolve("my home/jdk-100") + "\n", run(FIND, 0));
   }
 
   @Test
@@ -161,6 +171,30 @@ class FindJdkTest extends ScriptFixture {
     assertEquals(List.of(), cached());
     missingBytes = 0;
     assertContains(run(FIND, 0), "found " + directory.resolve(CACHE));
+  }
+
+  @Slow
+  @Test
+  void wgetIsUsedWithoutCurl() throws Exception {
+    Prerequisites.program("wget");
+    publish("");
+    String programs =
+        "bash dirname grep gzip ldd mkdir mktemp mv rm sha256sum shasum tar uname wget";
+    run("mkdir path; ln -s $(command -v " + programs + ") path", 0);
+    assertContains(run("PATH=$PWD/path; " + FIND, 0), "found " + directory.resolve(CACHE));
+  }
+
+  @Slow
+  @Test
+  void concurrentDownloadsInstallOneJdk() throws Exception {
+    publish("");
+    concurrentRequests = 2;
+    try (var first = start(FIND)) {
+      assertContains(run(FIND, 0), "found " + directory.resolve(CACHE));
+      var result = first.awaitExit(Await.TIMEOUT);
+      assertEquals(0, result.exitCode(), result.output());
+    }
+    assertEquals(1, cached().size());
   }
 
   private void platform(String system, String machine) throws IOException {
