@@ -47,7 +47,7 @@ public final class ReplicaRemoval {
 
   /** Whether the table came from the control plane, so that the map may lack its peers. */
   private static boolean isNewerThanMap(Call call, TableRecord table) {
-    var mapped = call.tables().find(TableArn.of(table));
+    var mapped = call.services().tables().find(TableArn.of(table));
     return mapped == null
         || !mapped.tableUuid().equals(table.tableUuid())
         || mapped.revision() < table.revision();
