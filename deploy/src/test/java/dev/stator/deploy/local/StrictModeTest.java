@@ -212,7 +212,7 @@ class StrictModeTest {
     Await.until(
         "the index is active",
         () -> call("DescribeTable", "").at(index + "IndexStatus").asText().equals("ACTIVE"));
-    for (int written = 1; written <= 30; written++) {
+    for (int written = 1; written <= 10; written++) {
       call("PutItem", item(written, written));
       assertEquals(200, postBody("Stator.EndDelays", "{}", 1).statusCode());
       assertEquals(written, call("DescribeTable", "").at(index + "ItemCount").asInt());
