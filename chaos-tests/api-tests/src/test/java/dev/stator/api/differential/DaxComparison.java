@@ -144,8 +144,12 @@ public final class DaxComparison {
     if (actual.local() && failed && raw.text().matches(".*Validation(Exception|Error).*")) {
       return null; // The client has its own wording.
     }
-    if (actual.local() && step.json().contains(Step.ARN)) {
-      http.call(step.operation(), forDax(step.json())); // Clients reject ARNs in some requests.
+    // Clients reject ARNs in some requests, and placeholders without an expression in transactions.
+    if (actual.local()
+        && (step.json().contains(Step.ARN)
+            || (step.operation().startsWith("Transact")
+                && actual.message().contains("can only be specified when using expressions")))) {
+      http.call(step.operation(), forDax(step.json()));
       return null;
     }
     if (namesATableInTwoWays(step) && actual.message().contains("one table in two ways")) {
