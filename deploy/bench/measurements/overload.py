@@ -71,14 +71,14 @@ def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, 
         }
         method.warm_up([[steady for steady, _ in loads.values()]], options.warmup)
         while True:
-            yield {f"{workload}: {title}": value for workload, pair in loads.items() for title, value in burst(*pair, options.seconds).items()}
+            yield {f"{workload}: {title}": value for workload, pair in loads.items() for title, value in burst(stator.build.release, *pair, options.seconds).items()}
 
 
-def burst(steady: Load, load: Load, seconds: float) -> method.Figures:
+def burst(release: str, steady: Load, load: Load, seconds: float) -> method.Figures:
     sample = steady.run(seconds / 3)
     method.require_success([sample], "measuring the capacity")
     capacity = sample.per_second
-    progress(f"Offering {BURST_LOAD} times the capacity of {capacity:,.0f} per second")
+    progress(f"Offering {BURST_LOAD} times the capacity of {capacity:,.0f} per second to {release}")
     load.run(seconds / 5, BASE_LOAD * capacity)
     load.start(BURST_LOAD * capacity)
     time.sleep(seconds)
