@@ -53,6 +53,12 @@ class Stator(Servers):
         if self.build.has_aot_cache and not all(process.has_mapped(AOT_CACHE) for process in self.processes):
             raise BenchmarkError(f"the JVM rejected {self.build.home / AOT_CACHE}. Delete that file, or remove the option in STATOR_JAVA_OPTS that conflicts with it.")
 
+    def add_servers(self, count: int) -> None:
+        for _ in range(count):
+            self.ports.append(free_ports())
+            self._start_server(len(self.ports) - 1)
+        self.await_ready()
+
     def await_ready(self) -> None:
         for port in self.ports:
             for _ in self.poll("a server did not become ready"):

@@ -1,0 +1,98 @@
+"""The busiest server's CPU at one total rate of puts, on three servers and after more have joined.
+
+One machine cannot show more throughput from more servers, so this measures how far each server's work falls. The servers
+join under load, and the balancer moves replicas to them with its default settings. Takes about 15 minutes.
+"""
+
+import time
+from collections.abc import Iterator, Mapping
+
+from harness import method, orders
+from harness.builds import Build
+from harness.load import Load
+from harness.options import (
+    Options,
+    Parser,
+    add_partitions,
+    add_rate,
+    add_servers,
+    cluster,
+    seconds,
+)
+from harness.processes import progress
+from harness.results import Table, comparison_table
+from harness.stator import Stator
+
+PUT = orders.WORKLOADS["put"]
+CLIENTS = 540
+
+
+def add_options(parser: Parser) -> None:
+    add = parser.add_argument
+    add("--servers", type=int, choices=[6, 9], default=6, help="servers in the end (default: %(default)s)")
+    add("--seconds", type=seconds, default=30, help="length of each measurement, with and without load (default: %(default)s)")
+    add("--quiet-seconds", type=seconds, default=130, help="the balancer has finished once it has run no job for this long (default: %(default)s)")
+    add_rate(parser, 300, "puts")
+    add_partitions(parser)
+    add_servers(parser, warmup=120)
+
+
+def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
+    with Stator(builds["Stator"], cluster(options)._replace(balancer=True)) as stator:
+        orders.create_tables(stator, [PUT], options.items)
+        before = server_costs(options, stator)
+        with Load(stator.endpoint(), PUT.request, CLIENTS, options.items) as load:
+            load.start(options.rate)
+            started = time.monotonic()
+            stator.add_servers(options.servers - 3)
+            finished = await_balancer(stator, options.quiet_seconds)
+            moving = load.pause()
+        after = server_costs(options, stator)
+    conditions = (
+        f"One run, which starts with {cluster(options)}. Clients at all servers offer {options.rate} puts of 1 KB per second. "
+        f"The balancer's last job ended {finished - started:.0f} s after the new servers were started. Meanwhile {moving.failed:,} of {moving.started:,} puts failed, "
+        f"and the slowest took {moving.longest_ms:,.0f} ms. CPU leaves out JIT compilation."
+    )
+    yield comparison_table("scale-out", conditions, method.by_measure({f"{options.servers} servers": [after], "3 servers": [before]}))
+
+
+def await_balancer(stator: Stator, quiet_seconds: float) -> float:
+    """Waits until every server has a replica and no job has run for a while. Returns the time at which the last job ended."""
+    jobs, changed = 0.0, time.monotonic()
+    for _ in stator.poll("the balancer did not finish", seconds=3600, pause=3):
+        current = stator.total("balancer_jobs_total")
+        if current != jobs or stator.total("balancer_jobs_running"):
+            jobs, changed = current, time.monotonic()
+            progress(f"Replicas on each server: {replica_counts(stator)}")
+        elif time.monotonic() - changed >= quiet_seconds and all(replica_counts(stator)):
+            break
+    return changed
+
+
+def replica_counts(stator: Stator) -> list[int]:
+    return [len(stator.metric(server, "raft_serving")) for server in range(len(stator.ports))]
+
+
+def server_costs(options: Options, stator: Stator) -> method.Figures:
+    def cores() -> list[float]:
+        started, before = time.monotonic(), [process.cpu() for process in stator.processes]
+        time.sleep(options.seconds)
+        return [process.cpu().since(cpu).without_jit / (time.monotonic() - started) for process, cpu in zip(stator.processes, before, strict=True)]
+
+    with PUT.load(stator, options.items) as load:
+        method.warm_up([[load]], options.warmup)
+    with Load(stator.endpoint(), PUT.request, CLIENTS, options.items) as load:
+        load.start(options.rate)
+        loaded = cores()
+        sample = load.pause()
+    method.require_success([sample], f"puts on {len(loaded)} servers")
+    time.sleep(options.seconds / 10)
+    idle = cores()
+    above_idle = [a - b for a, b in zip(loaded, idle, strict=True)]
+    return {
+        "Puts served per second": sample.per_second,
+        "Most replicas on a server": max(replica_counts(stator)),
+        "Busiest server, cores above idle": max(above_idle),
+        "All servers, cores above idle": sum(above_idle),
+        "All servers, idle cores": sum(idle),
+    }
