@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = {
       "Adds a schedule. It needs --every or --daily, and --keep or --keep-for.",
-      "Retention deletes only this schedule's backups, and never the newest one of a table."
+      "Retention deletes only this schedule's backups, and never the newest one of an existing table."
     },
     footer = {
       "",

@@ -109,7 +109,7 @@ public final class StorageClient implements AutoCloseable {
     this.limits = limits;
     this.eventualReadsFromLeader = eventualReadsFromLeader;
     this.readsFromLeaders = eventualReadsFromLeader;
-    this.leaders = new LeaderCache(scheduler);
+    this.leaders = new LeaderCache(scheduler, id -> map.get().partition(id) != null);
     this.itemReplicas = ReplicaSelector.forItems(map, exchanges, scheduler);
     this.searchReplicas = ReplicaSelector.forSearches(map, exchanges, scheduler);
     this.clocks = new PartitionClocks(scheduler::currentTimeMillis, scheduler::nanoTime);

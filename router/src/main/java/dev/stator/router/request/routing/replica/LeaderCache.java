@@ -5,15 +5,19 @@ import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The last known leader of each partition. It is only a hint. Thread-safe. */
 public final class LeaderCache {
   private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int PRUNE_SIZE_MIN = 16;
 
   private final Scheduler scheduler;
+  private final LongPredicate exists;
   private final Map<Long, Leader> leaders = new ConcurrentHashMap<>();
+  private volatile int pruneSize = PRUNE_SIZE_MIN;
 
   /**
    * The node to try first.
@@ -24,8 +28,12 @@ public final class LeaderCache {
    */
   private record Leader(String nodeId, boolean answered, boolean confirmed, long confirmedNanos) {}
 
-  public LeaderCache(Scheduler scheduler) {
+  /**
+   * @param exists whether the cluster map has the partition with an ID
+   */
+  public LeaderCache(Scheduler scheduler, LongPredicate exists) {
     this.scheduler = scheduler;
+    this.exists = exists;
   }
 
   /** The node to ask first. */
@@ -69,6 +77,9 @@ public final class LeaderCache {
   /** {@code nodeId} answered as the leader. */
   public void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
+    if (known == null) {
+      pruneIfLarge();
+    }
     long nowNanos = scheduler.nanoTime();
     if (known == null
         || !known.confirmed
@@ -94,6 +105,14 @@ public final class LeaderCache {
                 ? new Leader(next, known.answered, false, known.confirmedNanos)
                 : known;
           });
+    }
+  }
+
+  /** Forgets merged partitions whenever the cache has doubled. */
+  private void pruneIfLarge() {
+    if (leaders.size() >= pruneSize) {
+      leaders.keySet().removeIf(id -> !exists.test(id));
+      pruneSize = Math.max(PRUNE_SIZE_MIN, 2 * leaders.size());
     }
   }
 
