@@ -3,7 +3,7 @@
 import json
 from collections.abc import Mapping, Sequence
 
-from harness.client import TARGET_PREFIX, Client
+from harness.client import TARGET_PREFIX, Client, ResponseError
 from harness.load import Endpoint, Load, Request
 from harness.processes import poll
 
@@ -47,16 +47,26 @@ def key_schema(names: Sequence[str]) -> list[dict[str, str]]:
     return [{"AttributeName": name, "KeyType": kind} for name, kind in zip(names, ["HASH", "RANGE"], strict=False)]
 
 
-def create_table(client: Client, table: str, keys: Sequence[str], indexes: Sequence[Sequence[str]] = (), **more: object) -> None:
+def create_table(client: Client, table: str, keys: Sequence[str], indexes: Sequence[Sequence[str]] = (), pause: float = 0.1, **more: object) -> None:
     """Key attributes are strings, and global indexes project all attributes."""
     if indexes:
         more["GlobalSecondaryIndexes"] = [{"IndexName": f"by-{each[0]}", "KeySchema": key_schema(each), "Projection": {"ProjectionType": "ALL"}} for each in indexes]
     more.setdefault("AttributeDefinitions", [{"AttributeName": name, "AttributeType": "S"} for name in set(keys).union(*indexes)])
     client.call("CreateTable", TableName=table, BillingMode="PAY_PER_REQUEST", KeySchema=key_schema(keys), **more)
-    await_active(client, table)
+    await_active(client, table, pause)
 
 
 def await_active(client: Client, table: str, pause: float = 0.1) -> None:
     for _ in poll(f"the table {table} did not become active", seconds=3600, pause=pause):
         if "CREATING" not in str(client.call("DescribeTable", TableName=table)):
             return
+
+
+def delete_table(client: Client, table: str, pause: float) -> None:
+    client.call("DeleteTable", TableName=table)
+    try:
+        for _ in poll(f"the table {table} was not deleted", pause=pause):
+            client.call("DescribeTable", TableName=table)
+    except ResponseError as error:
+        if "ResourceNotFoundException" not in str(error):
+            raise

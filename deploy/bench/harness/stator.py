@@ -98,7 +98,8 @@ class Stator(Servers):
     def admin(self, *command: object) -> Any:
         """Runs `stator cluster`."""
         security = [f"--security-dir={self.security.directory}"] if self.security else []
-        return json.loads(output_of(self.build.launcher, "cluster", *command, "--json", f"--control-plane={self._members()}", *security, STATOR_CONNECT_TIMEOUT="60s"))
+        address = f"--endpoint=127.0.0.1:{self.ports[0]}" if self.configuration.servers == 1 else f"--control-plane={self._members()}"
+        return json.loads(output_of(self.build.launcher, "cluster", *command, "--json", address, *security, STATOR_CONNECT_TIMEOUT="60s"))
 
     def _members(self) -> str:
         return ",".join(f"127.0.0.1:{port + INTERNAL_PORT_OFFSET}" for port in self.ports[:3])

@@ -21,10 +21,10 @@ from pathlib import Path
 
 from harness import dynamodb, method
 from harness.builds import CHECKOUT, Build
-from harness.client import Client, ResponseError
+from harness.client import Client
 from harness.load import CHOOSE_NEXT, KEY, Endpoint, Load
 from harness.options import Options, Parser, add_baseline, positive
-from harness.processes import Servers, free_ports, poll, progress, require
+from harness.processes import Servers, free_ports, progress, require
 from harness.results import Table, comparison_table
 
 SERVE_DYNALITE = "require(process.argv[1])({createTableMs: 0, updateTableMs: 0, deleteTableMs: 0}).listen(Number(process.argv[2]), '127.0.0.1')"
@@ -76,7 +76,7 @@ def measure_process(command: list[object], options: Options) -> dict[str, float]
             with Load(Endpoint(servers, [client.port]), dynamodb.put(TABLE, {"k": CHOOSE_NEXT + KEY, "v": "x" * 100}), 1, 1) as load:
                 figures["PutItem, ms"] = load.run_times(options.puts).p50_ms
             figures["CreateTable until `ACTIVE`, ms"] = median_ms(partial(create_table, client), options.tables)
-            figures["DeleteTable until gone, ms"] = median_ms(partial(delete_table, client), options.tables)
+            figures["DeleteTable until gone, ms"] = median_ms(partial(dynamodb.delete_table, client, pause=0), options.tables)
     return figures
 
 
@@ -84,16 +84,6 @@ def create_table(client: Client, table: str) -> None:
     keys = {"KeySchema": dynamodb.key_schema(["k"]), "AttributeDefinitions": [{"AttributeName": "k", "AttributeType": "S"}]}
     client.call("CreateTable", TableName=table, BillingMode="PAY_PER_REQUEST", **keys)
     dynamodb.await_active(client, table, pause=0)
-
-
-def delete_table(client: Client, table: str) -> None:
-    client.call("DeleteTable", TableName=table)
-    try:
-        for _ in poll(f"the table {table} was not deleted", pause=0):
-            client.call("DescribeTable", TableName=table)
-    except ResponseError as error:
-        if "ResourceNotFoundException" not in str(error):
-            raise
 
 
 def median_ms(action: Callable[[str], None], count: int) -> float:
