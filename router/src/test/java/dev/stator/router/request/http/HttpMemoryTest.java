@@ -21,6 +21,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -92,7 +96,7 @@ class HttpMemoryTest {
 
   /** Sends the headers and the beginning of a body, and reads nothing. */
   private Socket begin(String operation, String framing, String body) throws IOException {
-    var socket = new Socket();
+    var socket = SocketChannel.open().socket();
     sockets.add(socket);
     socket.setReceiveBufferSize(4096);
     socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
@@ -208,6 +212,26 @@ class HttpMemoryTest {
     assertTrue(memory.usedBytes() > 390_000);
     socket.close();
     awaitAllMemoryReleased();
+    Await.until("no connection", () -> metrics.getSampleValue("stator_router_connections") == 0);
+  }
+
+  @Test
+  void readingPausesBehindAnUnreadResponse() throws Exception {
+    start(100, Await.TIMEOUT);
+    putExpandingItem();
+    var socket = begin("GetItem", "Content-Length: " + GET.length(), GET);
+    assertEquals('H', socket.getInputStream().read());
+
+    var channel = socket.getChannel();
+    var input = ByteBuffer.allocate(MIB);
+    try (var selector = Selector.open()) {
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
+      long sent = 0;
+      while (selector.select(_ -> {}, 1_000) > 0) {
+        sent += channel.write(input.clear());
+        assertTrue(sent < 64 * MIB, "more was sent than the buffers of the sockets hold");
+      }
+    }
   }
 
   @Test
