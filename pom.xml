@@ -245,6 +245,8 @@
           <configuration>
             <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
             <environmentVariables><STATOR_MEMORY>small</STATOR_MEMORY></environmentVariables>
+            <!-- Commands that run in the JVM of a test would prefer these to the key of its server. -->
+            <excludedEnvironmentVariables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_SESSION_TOKEN,AWS_PROFILE</excludedEnvironmentVariables>
             <!-- HttpURLConnection must not resend a write by itself; see DynamoStore. -->
             <systemPropertyVariables><sun.net.http.retryPost>false</sun.net.http.retryPost></systemPropertyVariables>
             <skipTests>${stator.test.skipModules}</skipTests>
