@@ -41,7 +41,7 @@ public final class RequestPermit implements AutoCloseable {
 
   /**
    * @param closedByClient looks at the socket, and is not called after {@link #close}
-   * @param closeSeen replaces it in {@link #isAbandoned}, and may notice a close slightly later
+   * @param closeSeen replaces it once the request has a ticket, and may notice a close slightly later
    * @param checkBlocks whether both calls wait for the client, so that only {@link #acquire} may
    *     make one
    */
@@ -88,7 +88,8 @@ public final class RequestPermit implements AutoCloseable {
     if (waits) {
       timeline.addWait(Stage.ADMISSION, startNanos);
     }
-    if ((waits || isUnderLoad()) && hasClientLeft(closedByClient)) {
+    // Waiting for the socket with a ticket would leave cores idle, which raises the limit.
+    if ((waits || isUnderLoad()) && hasClientLeft(closeSeen)) {
       submitted.abandon();
       throw throttled();
     }
