@@ -1,8 +1,10 @@
 package dev.stator.runtime.admission;
 
 import dev.stator.runtime.cpu.CpuMeter;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
  * Tells whether more concurrent work would only wait for a core. It looks at two queues that a
@@ -14,9 +16,12 @@ public final class CpuPressure {
   private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   private static final long SCHEDULER_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long QUEUED_PER_CARRIER_MAX = 32;
   static final double SATURATED_BUSY_MIN = 0.95;
 
   private final CpuMeter meter = CpuMeter.ofProcess();
+  private final VirtualThreadSchedulerMXBean scheduler =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   private final ReentrantLock sampling = new ReentrantLock();
   private volatile long sampledNanos = System.nanoTime();
   private volatile double busy;
@@ -36,13 +41,23 @@ public final class CpuPressure {
       try {
         sampledNanos = nowNanos;
         double measured = meter.measure().busy();
-        busy = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX ? 1 : measured;
+        boolean probeIsLate = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX;
+        busy = probeIsLate || hasBacklog() ? 1 : measured;
         probeScheduler();
       } finally {
         sampling.unlock();
       }
     }
     return busy;
+  }
+
+  /**
+   * The probe starts in its caller's queue, and so overtakes the threads that event loops have
+   * started or woken. Without this check, each pause of a serial collector would look like idle
+   * cores.
+   */
+  private boolean hasBacklog() {
+    return scheduler.getQueuedVirtualThreadCount() > QUEUED_PER_CARRIER_MAX * scheduler.getParallelism();
   }
 
   private void probeScheduler() {
