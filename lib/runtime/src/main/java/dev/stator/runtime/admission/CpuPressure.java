@@ -4,6 +4,7 @@ import dev.stator.runtime.cpu.CpuMeter;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
@@ -19,7 +20,7 @@ public final class CpuPressure {
   private static final long QUEUED_PER_CARRIER_MAX = 32;
   static final double SATURATED_BUSY_MIN = 0.95;
 
-  private final CpuMeter meter = CpuMeter.ofProcess();
+  private final Supplier<CpuMeter.Sample> meter;
   private final VirtualThreadSchedulerMXBean scheduler =
       ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   private final ReentrantLock sampling = new ReentrantLock();
@@ -27,6 +28,14 @@ public final class CpuPressure {
   private volatile double busy;
   private volatile boolean probeWaits;
   private volatile long probeDelayNanos;
+
+  public CpuPressure() {
+    this(CpuMeter.ofProcess()::measure);
+  }
+
+  CpuPressure(Supplier<CpuMeter.Sample> meter) {
+    this.meter = meter;
+  }
 
   public boolean isSaturated() {
     return busyShare() >= SATURATED_BUSY_MIN;
@@ -40,7 +49,7 @@ public final class CpuPressure {
     if (nowNanos - sampledNanos >= SAMPLE_NANOS && sampling.tryLock()) {
       try {
         sampledNanos = nowNanos;
-        double measured = meter.measure().busy();
+        double measured = meter.get().busy();
         boolean probeIsLate = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX;
         busy = probeIsLate || hasBacklog() ? 1 : measured;
         probeScheduler();

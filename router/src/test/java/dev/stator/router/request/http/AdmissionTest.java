@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.stator.model.error.RequestException;
 import dev.stator.model.timing.SlowRequestQuery;
@@ -132,6 +133,7 @@ class AdmissionTest {
   void aRequestWhoseClientHasLeftIsNotApplied() throws Exception {
     var socket = queue("PutItem " + PUT);
     socket.shutdownOutput();
+    awaitEveryEventLoop();
     nanos.addAndGet(Duration.ofMillis(200).toNanos());
     finishOthers();
 
@@ -146,6 +148,19 @@ class AdmissionTest {
     finishOthers();
     assertTrue(response(waiting).startsWith("HTTP/1.1 200"));
     var permit = new RequestPermit(admission, () -> true, false, RequestTimeline.NONE);
+
+    assertThrows(RequestException.class, () -> permit.acquire(1, Cost.CALL));
+    assertEquals(0, controller.inFlightCost());
+  }
+
+  @Test
+  void aRequestWithATicketDoesNotWaitForTheSocket() {
+    finishOthers();
+    admission.markOverloaded();
+    var permit =
+        new RequestPermit(
+            admission, () -> fail("The socket was polled"), () -> true, false, RequestTimeline.NONE);
+    nanos.addAndGet(Duration.ofMillis(200).toNanos());
 
     assertThrows(RequestException.class, () -> permit.acquire(1, Cost.CALL));
     assertEquals(0, controller.inFlightCost());
@@ -233,6 +248,15 @@ class AdmissionTest {
             "stator_router_overload_throttles_total",
             new String[] {"table", "reason"},
             new String[] {"Music", "router_busy"}));
+  }
+
+  /** New connections go to the event loops in turn, and there are fewer loops than cores. */
+  private void awaitEveryEventLoop() throws IOException {
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+      try (var socket = send("DescribeTable {'TableName':'Music'}")) {
+        response(socket);
+      }
+    }
   }
 
   private void finishOthers() {
