@@ -1,0 +1,82 @@
+package dev.stator.api.aging;
+
+import dev.stator.model.cluster.JobSpec;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Notices that periodic tasks have run. Tasks that delete things are not listed, because a {@link
+ * Census} shows it if they stop.
+ */
+final class PeriodicTasks {
+  private final AgingCluster cluster;
+
+  /** For each task, a value that rises when it runs. A restart can set it back to 0. */
+  private final Map<String, DoubleSupplier> progress = new TreeMap<>();
+
+  private final Map<String, Double> lastValues = new HashMap<>();
+  private final Set<String> ran = new HashSet<>();
+  private List<String> series = List.of();
+
+  PeriodicTasks(AgingCluster cluster) {
+    this.cluster = cluster;
+    progress.put("TTL", () -> total("stator_partition_items_expired_total"));
+    progress.put("the scrub", () -> total("stator_control_plane_scrubs_total"));
+    progress.put("the verification of backups", () -> total("stator_backup_verified_bytes_total"));
+    progress.put("the merge of partitions", this::lastMerge);
+    progress.put("the rollover and trimming of shards", this::firstShard);
+  }
+
+  void observe() {
+    series = cluster.series();
+    progress.forEach((task, supplier) -> {
+      double value = supplier.getAsDouble();
+      if (value > 0 && value != lastValues.getOrDefault(task, 0.0)) {
+        ran.add(task);
+      }
+      lastValues.put(task, value);
+    });
+  }
+
+  /** Describes the tasks that have not run since the last {@link #reset}. */
+  List<String> notRun() {
+    return progress.keySet().stream()
+        .filter(task -> !ran.contains(task))
+        .map(task -> task + " has not run")
+        .toList();
+  }
+
+  void reset() {
+    ran.clear();
+  }
+
+  private double total(String metric) {
+    return series.stream()
+        .filter(line -> line.startsWith(metric))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
+  private double lastMerge() {
+    return cluster.admin.jobs().stream()
+        .filter(job -> job.spec() instanceof JobSpec.Merge && !job.runs())
+        .mapToDouble(job -> job.jobId())
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns the number in the ID of the permanent table's oldest shard. */
+  private double firstShard() {
+    var arn =
+        cluster
+            .call("DescribeTable", "{`TableName`:`%s`}", AgingRun.TABLE)
+            .findPath("LatestStreamArn");
+    var shards = cluster.call("DescribeStream", "{`StreamArn`:%s}", arn);
+    return Double.parseDouble(shards.findPath("ShardId").asText().split("-", -1)[1]);
+  }
+}
