@@ -66,7 +66,8 @@ public final class CpuPressure {
    * cores.
    */
   private boolean hasBacklog() {
-    return scheduler.getQueuedVirtualThreadCount() > QUEUED_PER_CARRIER_MAX * scheduler.getParallelism();
+    return scheduler.getQueuedVirtualThreadCount()
+        > QUEUED_PER_CARRIER_MAX * scheduler.getParallelism();
   }
 
   private void probeScheduler() {

@@ -41,7 +41,8 @@ public final class RequestPermit implements AutoCloseable {
 
   /**
    * @param closedByClient looks at the socket, and is not called after {@link #close}
-   * @param closeSeen replaces it once the request has a ticket, and may notice a close slightly later
+   * @param closeSeen replaces it once the request has a ticket, and may notice a close slightly
+   *     later
    * @param checkBlocks whether both calls wait for the client, so that only {@link #acquire} may
    *     make one
    */

@@ -159,7 +159,11 @@ class AdmissionTest {
     admission.markOverloaded();
     var permit =
         new RequestPermit(
-            admission, () -> fail("The socket was polled"), () -> true, false, RequestTimeline.NONE);
+            admission,
+            () -> fail("The socket was polled"),
+            () -> true,
+            false,
+            RequestTimeline.NONE);
     nanos.addAndGet(Duration.ofMillis(200).toNanos());
 
     assertThrows(RequestException.class, () -> permit.acquire(1, Cost.CALL));
