@@ -115,6 +115,7 @@ final class ResponseOutput implements HttpResponse.Output {
   /** Slices of a buffer. Netty asks for the next one when the channel is writable. */
   private final class Chunks implements ChunkedInput<ByteBuf> {
     private final ByteBuf content;
+    private boolean closed;
 
     Chunks(ByteBuf content) {
       this.content = content;
@@ -148,9 +149,13 @@ final class ResponseOutput implements HttpResponse.Output {
       return content.readerIndex();
     }
 
+    /** After a failed write, Netty calls this twice. */
     @Override
     public void close() {
-      content.release();
+      if (!closed) {
+        closed = true;
+        content.release();
+      }
     }
   }
 }
