@@ -61,7 +61,7 @@ final class SkippingClock implements InstantSource {
     return command;
   }
 
-  void skip(Duration time) {
+  synchronized void skip(Duration time) {
     skippedSeconds += time.toSeconds();
     int count = (int) skips.get(0);
     skips.put(1 + 2 * count, Duration.between(Instant.EPOCH, Instant.now()).toNanos());
