@@ -45,18 +45,20 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
         `DistanceFunction`:`EUCLIDEAN`,`Projection`:{`ProjectionType`:`ALL`}}]
       """;
 
-  private static final String POLICY =
-      """
-      {\\`Version\\`:\\`2012-10-17\\`,\\`Statement\\`:[{\\`Effect\\`:\\`Allow\\`,\\`Action\\`:\\`dynamodb:GetItem\\`,\
-      \\`Principal\\`:{\\`AWS\\`:\\`arn:aws:iam::000000000000:root\\`},\\`Resource\\`:\\`%s\\`}]}\
-      """;
-
   String table() {
     return "Day" + number;
   }
 
   private String arn() {
     return "arn:aws:dynamodb:us-east-1:000000000000:table/" + table();
+  }
+
+  private String policy() {
+    return """
+    {\\`Version\\`:\\`2012-10-17\\`,\\`Statement\\`:[{\\`Effect\\`:\\`Allow\\`,\\`Action\\`:\\`dynamodb:GetItem\\`,\
+    \\`Principal\\`:{\\`AWS\\`:\\`arn:aws:iam::000000000000:root\\`},\\`Resource\\`:\\`%s\\`}]}\
+    """
+        .formatted(arn());
   }
 
   private String imported() {
@@ -101,8 +103,7 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
 
   private void enableFeatures() {
     enableTtlAndPitr(cluster, table(), recoveryDays);
-    cluster.call(
-        "PutResourcePolicy", "{`ResourceArn`:`%s`,`Policy`:`%s`}", arn(), POLICY.formatted(arn()));
+    cluster.call("PutResourcePolicy", "{`ResourceArn`:`%s`,`Policy`:`%s`}", arn(), policy());
     cluster.call(
         "UpdateContributorInsights",
         "{`TableName`:`%s`,`ContributorInsightsAction`:`ENABLE`}",
@@ -114,8 +115,9 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
          `ScalableDimension`:`dynamodb:table:ReadCapacityUnits`}
         """
             .formatted(table()));
-    String cache = "{`ResourceArn`:`%s`,`Tags`:[{`Key`:`stator:cache`,`Value`:`true`}]}";
-    cluster.attempt("TagResource", cache.formatted(arn())).require("TagResource");
+    String cache =
+        "{`ResourceArn`:`%s`,`Tags`:[{`Key`:`stator:cache`,`Value`:`true`}]}".formatted(arn());
+    cluster.attempt("TagResource", cache).require("TagResource");
     cluster.run(
         new TriggerCommand(),
         "add",
