@@ -124,7 +124,7 @@ public final class TriggerAssignor {
     if (term < 0) {
       throw new DeposedException("this member does not lead");
     }
-    leases.enter(term);
+    leases.enter(term, metadata.get().triggers().keySet());
     return term;
   }
 

@@ -5,6 +5,7 @@ import dev.stator.model.trigger.TriggerRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,12 +30,13 @@ final class TriggerLeaseClock {
   /** The latest renewal of a trigger's lease under this token. */
   private record Renewal(long token, long atNanos, TriggerHealth health) {}
 
-  /** Discards the renewals of other terms. */
-  void enter(long term) {
+  /** Discards the renewals of other terms, and those of triggers that have been removed. */
+  void enter(long term, Set<Long> triggerIds) {
     if (term != this.term) {
       this.term = term;
       renewals.clear();
     }
+    renewals.keySet().retainAll(triggerIds);
   }
 
   /**
