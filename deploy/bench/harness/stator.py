@@ -99,7 +99,9 @@ class Stator(Servers):
         """Runs `stator cluster`."""
         security = [f"--security-dir={self.security.directory}"] if self.security else []
         address = f"--endpoint=127.0.0.1:{self.ports[0]}" if self.configuration.servers == 1 else f"--control-plane={self._members()}"
-        return json.loads(output_of(self.build.launcher, "cluster", *command, "--json", address, *security, STATOR_CONNECT_TIMEOUT="60s"))
+        key_id, secret = self.client.access_key
+        variables = {"STATOR_CONNECT_TIMEOUT": "60s", "AWS_ACCESS_KEY_ID": key_id, "AWS_SECRET_ACCESS_KEY": secret}
+        return json.loads(output_of(self.build.launcher, "cluster", *command, "--json", address, *security, **variables))
 
     def _members(self) -> str:
         return ",".join(f"127.0.0.1:{port + INTERNAL_PORT_OFFSET}" for port in self.ports[:3])
