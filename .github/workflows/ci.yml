@@ -31,4 +31,6 @@ jobs:
         if: failure()
         with:
           name: test-reports
-          path: "**/target/surefire-reports"
+          path: |
+            **/target/surefire-reports
+            target/kubernetes

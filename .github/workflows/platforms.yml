@@ -72,43 +72,54 @@ jobs:
           - {architecture: amd64, runner: ubuntu-24.04}
           - {architecture: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 75
-    env:
-      ENDPOINT: https://stator.default.svc.cluster.local:8000
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The last release's image is built from the history.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
       - name: Build the image
         run: |
           version=$(.ci/version)
-          echo "VERSION=$version" >>"$GITHUB_ENV"
           docker build -f deploy/docker/Dockerfile -t "stator:$version" --build-arg "SOURCE_COMMIT=${GITHUB_SHA:0:12}" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
           docker save -o image.tar "stator:$version"
       - uses: azure/setup-helm@v4
         with:
           version: v4.2.0
+      - run: install -d -m 777 /tmp/stator-shared # see kind.yaml
       - uses: helm/kind-action@v1
         with:
           cluster_name: kind
-      - name: Install the chart
+          config: deploy/helm/test/kind.yaml
+      - name: Prepare the cluster
         run: |
           kind load image-archive image.tar
-          .ci/package-chart stator .
-          helm install stator "./stator-$VERSION.tgz" -f deploy/helm/stator/values-trial.yaml --set admin.memory=768Mi --wait --timeout 15m
-          helm test stator --logs
-      - name: Write items and read them back
+          kind get kubeconfig >"$RUNNER_TEMP/kubeconfig"
+          kubectl --kubeconfig "$RUNNER_TEMP/kubeconfig" create -f deploy/helm/test/shared-volumes.yaml
+      - name: Install the trial values
+        run: ./build integration --only ChartTrialTest "-Dstator.test.kubeconfig=$RUNNER_TEMP/kubeconfig"
+      - name: Run the release scenarios
+        if: github.event_name != 'pull_request'
         run: |
-          kubectl exec deploy/stator-admin -- stator load --endpoint "$ENDPOINT" --items 1000 --workers 4 --verify
-      - name: Restart the storage nodes with an upgrade
-        run: |
-          helm upgrade stator "./stator-$VERSION.tgz" --reuse-values --set-string storage.podAnnotations.restart=1 --wait --timeout 15m
-          helm test stator --logs
-          kubectl exec deploy/stator-admin -- stator load --endpoint "$ENDPOINT" --items 1000 --workers 4 --verify-only
-      - name: Show the pods and their logs
+          release=$(.ci/build-last-release --print-directory)
+          mkdir "$RUNNER_TEMP/last"
+          git archive "${release##*-}" | tar -x -C "$RUNNER_TEMP/last"
+          tag=$(sed -n 's/^appVersion: //p' "$RUNNER_TEMP/last/deploy/helm/stator/Chart.yaml")
+          docker build -f "$RUNNER_TEMP/last/deploy/docker/Dockerfile" -t "stator:$tag" "$RUNNER_TEMP/last"
+          kind load docker-image "stator:$tag"
+          ./build soak --only 'dev/stator/api/kubernetes/*Test' "-Dstator.test.kubeconfig=$RUNNER_TEMP/kubeconfig"
+      - uses: actions/upload-artifact@v5
         if: failure()
-        run: |
-          kubectl describe pods
-          kubectl logs --selector app.kubernetes.io/instance=stator --all-containers --prefix --tail 200 --ignore-errors
+        with:
+          name: test-reports-kind-${{ matrix.architecture }}
+          path: |
+            **/target/surefire-reports
+            target/kubernetes
       - uses: actions/upload-artifact@v5
         if: github.ref_type == 'tag'
         with:

@@ -58,7 +58,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludes><exclude>**/api/console/**</exclude><exclude>**/*$*</exclude></excludes>
+              <excludes><exclude>**/api/console/**</exclude><exclude>**/ChartTrialTest.java</exclude><exclude>**/*$*</exclude></excludes>
               <forkCount>${stator.test.forks}</forkCount>
               <!-- Ends with the short classes of the package authorization, so the forks finish together. -->
               <runOrder>reversealphabetical</runOrder>
@@ -73,6 +73,16 @@
               <skipTests>${skipTests}</skipTests>
               <includes><include>**/api/console/**/*Test.java</include></includes>
               <runOrder>alphabetical</runOrder>
+            </configuration>
+          </execution>
+          <!-- The kubelets and their pods together get the CPU share of one thread, so no other test may run beside them. -->
+          <execution>
+            <id>kubelets</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <skip>${stator.test.oneLayout}</skip>
+              <skipTests>${skipTests}</skipTests>
+              <includes><include>**/ChartTrialTest.java</include></includes>
             </configuration>
           </execution>
           <execution>

@@ -2,128 +2,144 @@ package dev.stator.api.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.testing.Await;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.testing.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
-/** The release {@code stator} of the chart, with the trial sizes, in three of a sandbox's zones. */
+/** The release {@code stator} of the chart, with the trial sizes, in a namespace of its own. */
 final class ChartRelease {
   static final Path CHART = Checkout.ROOT.resolve("deploy/helm/stator");
   static final Path EXAMPLES = Checkout.ROOT.resolve("deploy/helm/examples");
-  static final Path EARLIER_CHART =
-      Checkout.ROOT.resolve(
-          "chaos-tests/api-tests/src/test/resources/compatibility/07c08d4f/chart.tgz");
-  static final String ENDPOINT = "https://stator.db.svc.cluster.local:8000";
 
-  private static final String SIGNED_REQUEST =
-      """
-      key=$(sed -n 's/.* = //p' /security/credentials | paste -sd:)
-      curl -sS --cacert /security/ca.crt --aws-sigv4 aws:amz:us-east-1:dynamodb --user "$key" "$AWS_ENDPOINT_URL" \
-        -H 'Content-Type: application/x-amz-json-1.0' -H "X-Amz-Target: DynamoDB_20120810.$0" -d "$1"
-      """;
+  private final Namespace namespace;
+  private final String placement;
+  private final String pacing;
 
-  private final KubernetesSandbox cluster;
-  private final Path chart;
-
-  ChartRelease(KubernetesSandbox cluster) {
-    this(cluster, CHART);
+  /** Uses values-trial.yaml unchanged. */
+  ChartRelease(Namespace namespace) {
+    this.namespace = namespace;
+    placement = "";
+    pacing = "";
   }
 
-  ChartRelease(KubernetesSandbox cluster, Path chart) {
-    this.chart = chart;
-    this.cluster = cluster;
+  /** Puts the servers into three zones, and the admin pod and the hooks into the fourth. */
+  ChartRelease(Namespace namespace, KubernetesCluster cluster) throws IOException {
+    this.namespace = namespace;
+    var zones = cluster.zones();
+    placement =
+        "--set 'placement=zones,zones={%s}' --set-json 'admin.nodeSelector={\"%s\":\"%s\"}'"
+            .formatted(
+                String.join(",", zones.subList(0, 3)),
+                KubernetesCluster.ZONE_LABEL,
+                zones.getLast());
+    pacing = "--set rollout.pauseSeconds=0,dnsCacheSeconds=" + cluster.dnsTtlSeconds();
   }
 
-  /** Prepares {@code helm install}, with values of the form NAME=VALUE. */
-  ProcessBuilder installCommand(String... values) {
-    return helm(
-        List.of(
-            "install",
-            "--values=" + CHART.resolve("values-trial.yaml"),
-            "--set=placement=zones,zones={zone-1,zone-2,zone-4},rollout.pauseSeconds=0"),
-        values);
+  /** Returns the chart's default image. */
+  static String image() throws IOException {
+    String chart = Files.readString(CHART.resolve("Chart.yaml"));
+    return "stator:" + chart.replaceFirst("(?s).*\nappVersion: (\\S+).*", "$1");
   }
 
-  /** Prepares a {@code helm upgrade} that changes only the given values. */
-  ProcessBuilder upgradeCommand(String... values) {
-    return helm(List.of("upgrade", "--reuse-values"), values);
+  String installCommand(String options) {
+    return installCommand(CHART.toString(), pacing + " " + options);
   }
 
-  private ProcessBuilder helm(List<String> verbAndOptions, String... values) {
-    var words = new ArrayList<>(List.of("helm"));
-    words.addAll(verbAndOptions);
-    words.addAll(List.of("stator", chart.toString(), "--wait", "--timeout=10m"));
-    List.of(values).forEach(value -> words.add("--set=" + value));
-    return cluster.command(words);
+  private String installCommand(String chart, String options) {
+    return "helm install stator '%1$s' -f '%1$s/values-trial.yaml' %2$s %3$s --wait --timeout 15m"
+        .formatted(chart, placement, options);
   }
 
-  /** Helm waits only for the Deployments, so this method also waits for the other pods. */
-  void install(String... values) {
-    cluster.run(installCommand(values));
-    cluster.shell(
-        "kubectl wait --for=condition=Ready --timeout=5m pods"
-            + " -l 'app.kubernetes.io/component in (control-plane,storage-node)'");
+  /** Returns a {@code helm upgrade} that changes only the given values. */
+  String upgradeCommand(String options) {
+    return "helm upgrade stator '%s' --reuse-values %s %s --wait --timeout 15m"
+        .formatted(CHART, pacing, options);
   }
 
-  void upgrade(String... values) {
-    cluster.run(upgradeCommand(values));
+  void install(String options) {
+    namespace.shell(installCommand(options));
+    awaitHealthy();
   }
 
-  void rollBack() {
-    cluster.shell("helm rollback stator --wait --timeout 10m");
+  /** Installs the packaged chart of an earlier release, with its own trial values. */
+  void installEarlier(Path archive, String options) {
+    namespace.shell("tar -xf '%s'; %s".formatted(archive, installCommand("./stator", options)));
+    awaitHealthy();
   }
 
-  /** Returns the fields of the pods of a component, one line for each pod. */
-  List<String> pods(String component, String jsonPath) {
-    return cluster
-        .shell(
-            "kubectl get pods -l app.kubernetes.io/component=%s -o jsonpath='{range .items[*]}%s{\"\\n\"}{end}'"
-                .formatted(component, jsonPath))
-        .lines()
+  void upgrade(String options) {
+    namespace.shell(upgradeCommand(options));
+  }
+
+  /** Returns the revision of the last successful installation, upgrade or rollback. */
+  String revision() {
+    return namespace.shell(
+        "kubectl get secrets -l owner=helm,status=deployed -o jsonpath='{.items[*].metadata.labels.version}'");
+  }
+
+  void rollBack(String revision) {
+    namespace.shell("helm rollback stator " + revision + " --wait --timeout 15m");
+  }
+
+  /** Returns one field of each pod of a component, in sorted order. */
+  List<String> pods(String component, String pointer) {
+    return namespace.watch().pods(component).stream()
+        .map(pod -> pod.at(pointer))
+        .map(field -> field.isValueNode() ? field.asText() : field.toString())
+        .sorted()
         .toList();
   }
 
-  ProcessBuilder inAdminPod(String... words) {
-    return cluster.inPod(pods("admin", "{.metadata.name}").getFirst(), words);
+  /** Runs a command line in the admin pod. */
+  String admin(String line) {
+    return namespace.shell("kubectl exec deploy/stator-admin -- " + line);
   }
 
-  /** Returns the output of {@code stator cluster status --json}. */
-  JsonNode status() {
-    String output = cluster.attempt(inAdminPod("stator", "cluster", "status", "--json")).output();
-    return JsonNode.parser().parse(output.substring(Math.max(0, output.indexOf('{'))));
+  /** Returns the output of {@code stator cluster status --json}, which may be missing. */
+  JsonNode status() throws IOException {
+    String script = "kubectl exec deploy/stator-admin -- stator cluster status --json 2>/dev/null";
+    return new ObjectMapper().readTree(namespace.attempt(script).output());
   }
 
-  /** Sends a request that curl signs as the administrator, through the Service. */
-  String request(String operation, String body) {
-    return cluster.run(
-        inAdminPod("bash", "-c", SIGNED_REQUEST, operation, body.replace('\'', '"')));
+  void awaitHealthy() {
+    namespace.await(
+        "a healthy cluster",
+        () ->
+            PodWatch.SERVERS.stream()
+                    .map(namespace.watch()::pods)
+                    .allMatch(pods -> pods.size() >= 3 && pods.stream().allMatch(PodWatch::isReady))
+                && status().path("healthy").asBoolean());
   }
 
-  void writeItem() {
-    request(
-        "CreateTable",
-        """
-        {'TableName': 'Music', 'BillingMode': 'PAY_PER_REQUEST',
-         'KeySchema': [{'AttributeName': 'id', 'KeyType': 'HASH'}],
-         'AttributeDefinitions': [{'AttributeName': 'id', 'AttributeType': 'S'}]}
-        """);
-    String put = "{'TableName': 'Music', 'Item': {'id': {'S': 'a'}, 'title': {'S': 'Joga'}}}";
-    Await.until("the table", () -> !request("PutItem", put).contains("ResourceNotFound"));
-    String reply = readItem();
-    assertTrue(reply.contains("Joga"), reply);
-  }
-
-  String readItem() {
-    return request(
-        "GetItem", "{'TableName': 'Music', 'Key': {'id': {'S': 'a'}}, 'ConsistentRead': true}");
+  /** Returns how many pods were stopped, and asserts that no two were stopped together. */
+  int restartsOneAtATime(String prefix, int firstEvent) {
+    var down = new HashSet<String>();
+    var stopped = new HashSet<String>();
+    var events =
+        namespace.watch().eventsSince(firstEvent).stream()
+            .filter(event -> event.pod().startsWith(prefix))
+            .toList();
+    for (var event : events) {
+      if (event.change() == PodWatch.Change.READY) {
+        down.remove(event.pod());
+      } else if (event.change() == PodWatch.Change.STOPPING) {
+        down.add(event.pod());
+        stopped.add(event.pod());
+      }
+      assertTrue(down.size() <= 1, events::toString);
+    }
+    assertTrue(down.isEmpty(), events::toString);
+    return stopped.size();
   }
 
   /** Returns the value of one file in each of the generated Secrets that has it. */
   String secretFile(String name) {
-    return cluster.shell(
+    return namespace.shell(
         "kubectl get secrets -l stator-release=stator -o jsonpath='{.items[*].data.%s}'"
             .formatted(name.replace(".", "\\.")));
   }

@@ -1,4 +1,4 @@
-/** The Helm chart: its templates, and its pods as real processes in a test cluster. */
+/** The Helm chart: its templates, and its releases on real kubelets. Start with ChartTrialTest. */
 @NullMarked
 package dev.stator.api.kubernetes;
 
