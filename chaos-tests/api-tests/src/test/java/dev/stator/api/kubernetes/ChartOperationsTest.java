@@ -78,8 +78,21 @@ class ChartOperationsTest {
     try (var writes = client.startWrites()) {
       assertRefused("--set-string account=111122223333", "account cannot change");
       assertRefused("--set security.enabled=false", "security.enabled cannot change");
+      assertRefused("--no-hooks --set-string account=111122223333", "field is immutable");
       writes.assertNoneFailedOrLost();
     }
+    String log =
+        namespace.shell(
+            """
+            helm get values stator -o yaml > values.yaml
+            helm template stator '%s' -n %s -f values.yaml --set region=eu-west-1 --skip-tests > stator.yaml
+            kubectl delete job stator-check --ignore-not-found
+            kubectl apply -f stator.yaml -l stator-hook=check
+            kubectl wait job/stator-check --for=condition=Failed --timeout=5m
+            kubectl logs job/stator-check
+            """
+                .formatted(ChartRelease.CHART, namespace.name()));
+    assertTrue(log.contains("region cannot change"), log);
   }
 
   @Test
@@ -131,7 +144,6 @@ class ChartOperationsTest {
     namespace.shell("helm test stator");
     String keys = keys();
     String certificates = release.secretFile("tls.crt");
-
     String revision = release.revision();
 
     try (var writes = client.startWrites()) {
@@ -166,14 +178,22 @@ class ChartOperationsTest {
     String revision = release.revision();
     try (var writes = client.startWrites()) {
       release.upgrade("--set storage.nodesPerZone=2");
-      assertRefused("--set storage.nodesPerZone=1,storage.volume.size=9Gi", "storage.volume.size");
+      String invalid = "--set storage.nodesPerZone=1,storage.volume.size=9Gi";
+      assertRefused(invalid, "storage.volume.size");
       assertFalse(namespace.watch().logs("stator-scale-in").contains("Draining"));
+
+      // Without the hook, Helm changes the budgets and then fails to change the StatefulSets.
+      namespace.shellFails(release.upgradeCommand("--no-hooks " + invalid));
+      namespace.await("budgets that let one of six pods stop", () -> budgets().equals("1/3 0/3"));
+
       moveAllReplicasToTheNewNodes();
       release.rollBack(revision);
       writes.assertNoneFailedOrLost();
     }
     assertEquals(3, nodes().size());
-    assertEquals(6, namespace.shell("kubectl get pvc -o name").lines().count());
+    namespace.await(
+        "the deletion of three claims",
+        () -> namespace.shell("kubectl get pvc -o name").lines().count() == 6);
     assertTrue(namespace.watch().logs("stator-scale-in").contains("Draining"));
   }
 
@@ -288,6 +308,12 @@ class ChartOperationsTest {
     String output = namespace.shellFails(release.upgradeCommand(options));
     assertTrue(output.contains(message), output);
     assertEquals(before, namespace.shell(objects));
+  }
+
+  /** Returns the allowed disruptions and the ready pods of each storage budget. */
+  private static String budgets() {
+    return namespace.shell(
+        "kubectl get pdb stator-storage stator-storage-surplus -o jsonpath='{range .items[*]}{.status.disruptionsAllowed}/{.status.currentHealthy} {end}'");
   }
 
   private static String storagePod(int zone) {
