@@ -1,6 +1,9 @@
 # A secure cluster on one Kubernetes node, such as kind or minikube. It requests 4.4 GiB of memory.
 placement: none
 dnsCacheSeconds: 5
+settings:
+  # Nine servers that start on a few cores can miss the default of one second.
+  election-timeout-ms: 3000
 controlPlane:
   memory: 384Mi
   cpu: 50m

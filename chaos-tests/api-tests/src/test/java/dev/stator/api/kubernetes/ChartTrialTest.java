@@ -37,9 +37,10 @@ class ChartTrialTest {
     try (var namespace = new Namespace(cluster)) {
       var release = new ChartRelease(namespace);
       release.install("");
-      String test = namespace.shell("helm test stator --logs");
+      // On a slow machine, a new cluster can lose its leaders again while it warms up.
+      String test = namespace.shellUntilSuccess("helm test stator --logs");
       assertTrue(test.contains("The API answers"), test);
-      namespace.shell("kubectl exec stator-control-plane-0 -- stator health");
+      namespace.shellUntilSuccess("kubectl exec stator-control-plane-0 -- stator health");
 
       int first = namespace.watch().eventCount();
       try (var writes = new ClientPod(namespace, "https://stator", "").startWrites()) {

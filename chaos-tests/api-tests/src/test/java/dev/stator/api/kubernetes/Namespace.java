@@ -79,6 +79,23 @@ final class Namespace implements AutoCloseable {
     return result.output().strip();
   }
 
+  /** Repeats a shell script until it succeeds, and returns that output. Prints each failure. */
+  String shellUntilSuccess(String script) {
+    var output = new StringBuilder();
+    await(
+        script,
+        () -> {
+          var result = attempt(script);
+          if (result.exitCode() != 0) {
+            System.out.println(script + " failed:\n" + result.output());
+            return false;
+          }
+          output.append(result.output());
+          return true;
+        });
+    return output.toString();
+  }
+
   /** Runs a shell script that must fail, and returns its output. */
   String shellFails(String script) {
     var result = attempt(script);
