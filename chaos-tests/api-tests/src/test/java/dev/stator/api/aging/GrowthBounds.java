@@ -39,6 +39,7 @@ final class GrowthBounds {
     growsFor(91, "bytes of properties data-job/.*", 8 * KIB);
     growsFor(91, "bytes of files /[\\w-]+/(metadata|map)(\\.copy)?", 512 * KIB);
     growsFor(91, "bytes of objects /cluster-backups/.*", MIB);
+    growsFor(91, "objects /cluster-backups/data/#/#/#/#\\.json", retentionDays); // their pages
     growsFor(30, "bytes of files /control-plane/events", 256 * KIB);
     // The next scrub of any partition removes the records of merged ones.
     varies("properties scrub/partition/#", 30);
