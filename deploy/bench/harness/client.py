@@ -6,7 +6,7 @@ import http.client
 import json
 import ssl
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import closing
 from functools import cache
 from pathlib import Path
@@ -62,6 +62,9 @@ class Client(NamedTuple):
         return (self.security.key_id, self.security.secret) if self.security else ("test", "")
 
     def send(self, path: str, body: bytes | None = None, headers: Mapping[str, str] | None = None) -> str:
+        return self._exchange(path, body, headers)[1]
+
+    def _exchange(self, path: str, body: bytes | None, headers: Mapping[str, str] | None) -> tuple[http.client.HTTPResponse, str]:
         if self.security:
             connection: http.client.HTTPConnection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS, context=tls_context(self.security))
         else:
@@ -72,7 +75,15 @@ class Client(NamedTuple):
             text = response.read().decode()
         if response.status != 200:
             raise ResponseError(f"127.0.0.1:{self.port}{path} answered {response.status}: {text}")
-        return text
+        return response, text
+
+    def console(self) -> Callable[..., Any]:
+        """Signs in to the console, and returns a function that calls it. Unlike a command, a call starts no JVM."""
+        headers = {"x-stator-console": "1", "content-type": "application/json"}
+        if self.security:
+            key = json.dumps({"accessKeyId": self.security.key_id, "secretAccessKey": self.security.secret}).encode()
+            headers["cookie"] = self._exchange("/console/api/sign-in", key, headers)[0].headers["set-cookie"].split(";")[0]
+        return lambda name, **members: json.loads(self.send(f"/console/api/{name}", json.dumps(members).encode(), headers))
 
     def call(self, operation: str, **members: object) -> Any:
         """Calls the DynamoDB API."""

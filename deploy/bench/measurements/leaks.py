@@ -3,7 +3,7 @@
   tables  creates a table with a new name and a global index, writes and reads an item, and deletes the table
   resets  adds a table and an item to a namespace, and resets it; always on one open server
   tls     opens a TLS connection for one signed request
-  splits  splits a partition with `stator cluster split`, and merges the halves
+  splits  splits a partition through the console, and merges the halves with `stator cluster merge`
 
 Each workload gets new servers. A fifth as many cycles warm them up. Live heap, resident memory and the time of a cycle should
 end within 1.2 times their values after the warm-up. The classes that grew most go to standard error. Needs the JDK's jcmd.
@@ -21,7 +21,7 @@ from harness.builds import CHECKOUT, Build
 from harness.client import Client, signed_headers
 from harness.method import Figures
 from harness.options import Options, Parser, add_one_server, add_workloads, positive
-from harness.processes import output_of, progress
+from harness.processes import BenchmarkError, output_of, poll, progress
 from harness.results import Cell, Table
 from harness.stator import Configuration, Stator
 
@@ -66,11 +66,18 @@ def splits(stator: Stator) -> Cycle:
     for number in range(100):
         put_and_get(stator.client, "Items", number)
     (parent,) = (each["partition"] for each in stator.admin("status")["partitions"])
+    console = stator.client.console()
 
     def cycle(number: int) -> None:
-        stator.admin("split", parent)
+        job = console("cluster/split", partition=parent)
+        for _ in poll("the split did not end"):
+            job = console("cluster/job", job=job["id"])
+            if job["state"] != "RUNNING":
+                break
+        if job["state"] != "DONE":
+            raise BenchmarkError(f"the split failed: {job['failure']}")
         put_and_get(stator.client, "Items", number % 100)
-        (child,) = (each["partition"] for each in stator.admin("status")["partitions"] if each["partition"] != parent)
+        (child,) = set(job["partitions"]) - {parent}
         stator.admin("merge", parent, child)
 
     return cycle
