@@ -37,6 +37,14 @@ public interface ReplicatedState<R> extends AutoCloseable {
     return true;
   }
 
+  /**
+   * Whether this leader may renew its lease without an entry. It must be false while {@link #stamp}
+   * refuses, and while a release before version 5 can join the group. Any thread; must not block.
+   */
+  default boolean mayExtendLease() {
+    return false;
+  }
+
   /** Returns the state of this replica's disk, for its leader. Any thread; must not block. */
   default DiskNotice diskNotice() {
     return DiskNotice.NONE;

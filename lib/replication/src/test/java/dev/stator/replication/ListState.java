@@ -144,6 +144,11 @@ public final class ListState implements ReplicatedState<String> {
   }
 
   @Override
+  public boolean mayExtendLease() {
+    return true;
+  }
+
+  @Override
   public boolean releasedBase() {
     return disk.isReleasedBase();
   }

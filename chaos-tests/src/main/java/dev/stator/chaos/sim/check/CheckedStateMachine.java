@@ -141,6 +141,11 @@ public final class CheckedStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
+  public boolean mayExtendLease() {
+    return state.mayExtendLease();
+  }
+
+  @Override
   public boolean releasedBase() {
     return state.releasedBase();
   }

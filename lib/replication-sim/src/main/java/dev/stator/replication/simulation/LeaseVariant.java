@@ -44,6 +44,18 @@ public enum LeaseVariant {
   WAIT_BY_LARGEST_CLOCK,
   /** A leader counts its lease by the clock that stops while a machine is suspended. */
   LEASE_BY_MONOTONIC_CLOCK,
+  /** An extension needs only a majority of the voters. */
+  EXTENSION_BY_MAJORITY,
+  /** A voter grants an extension without waiting for it. */
+  EXTENSION_WITHOUT_WAIT,
+  /** A voter grants an extension although it has not applied the leader's last entry. */
+  EXTENSION_OF_ANY_ENTRY,
+  /** A voter grants an extension although Raft has a later term. */
+  EXTENSION_IN_ANY_TERM,
+  /** An extension counts from the replies, not from before the request. */
+  EXTENSION_FROM_REPLY,
+  /** A new voter does not wait for extensions that it has missed, as before version 5. */
+  NO_WAIT_AFTER_VOTER_CHANGE,
   /**
    * Checks only Raft's role before a read, waits from apply time, and does not wait after a restart
    * or snapshot.

@@ -1,5 +1,7 @@
 package dev.stator.replication.simulation;
 
+import dev.stator.replication.lease.LeaseExtension;
+import java.util.function.Consumer;
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -53,6 +55,9 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
    * it something that takes it for one.
    */
   boolean awake;
+
+  /** The latest extension that this replica has asked for. */
+  @Nullable SimulatedExtension extension;
 
   long committed;
   private @Nullable String knownLeader;
@@ -273,6 +278,19 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     }
     log.append(new SimulatedEntry(term(), entry, log.voters(), maker(), now()));
     receipts.put(log.lastIndex(), receipt);
+  }
+
+  @Override
+  public void extendLease(LeaseExtension asked, Consumer<Boolean> granted) {
+    if (leads() && asked.term() == term() && !log.voters().joint() && log.votersIndex() <= committed) {
+      extension = new SimulatedExtension(this, asked, granted, world.options().variant());
+    } else {
+      granted.accept(false);
+    }
+  }
+
+  boolean grantLease(LeaseExtension asked) {
+    return replica.grantLease(asked);
   }
 
   // --- ReplicatedLog ---

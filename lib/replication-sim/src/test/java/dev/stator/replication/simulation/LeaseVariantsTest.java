@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.replication.VoterReplacement;
+import java.util.ArrayList;
+import java.util.stream.LongStream;
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
@@ -36,6 +39,7 @@ class LeaseVariantsTest {
   private static final int STEPS = 600;
   private static final int SAFE_SEEDS = Tier.choose(500, 10_000);
   private static final int SEEDS_MAX = 6_000;
+  private static final long MOVE_INTERVAL_NANOS = 200_000_000;
 
   @Test
   void theRuleNeverAnswersStale() {
@@ -47,6 +51,28 @@ class LeaseVariantsTest {
     }
     System.out.println("safe rule: " + SAFE_SEEDS + " seeds, " + reads + " reads served");
     assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
+  }
+
+  /** Writes renew the lease themselves, so extensions need schedules with few of them. */
+  @Test
+  void extensionsNeverAnswerStaleWhileVotersChange() {
+    long reads = 0;
+    for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS).toArray()) {
+      var run = Run.withFewWrites(seed, LeaseVariant.SAFE);
+      assertNull(run.go(), "seed " + seed);
+      reads += run.served;
+    }
+    System.out.println("few writes: " + SAFE_SEEDS + " seeds, " + reads + " reads served");
+    assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EXTENSION_BY_MAJORITY", "EXTENSION_WITHOUT_WAIT"})
+  void variantOfExtensionsIsCaught(LeaseVariant variant) {
+    assertTrue(
+        LongStream.range(0, SEEDS_MAX)
+            .anyMatch(seed -> Run.withFewWrites(seed, variant).go() != null),
+        variant + " was not caught by " + SEEDS_MAX + " seeds");
   }
 
   @Test
@@ -89,11 +115,40 @@ class LeaseVariantsTest {
     private final Map<String, ListState.Disk> disks = new TreeMap<>();
     private final Map<String, ListState> states = new TreeMap<>();
     private final Map<String, ReplicatedLog<String>> logs = new TreeMap<>();
+    private final boolean fewWrites;
     private long floor = -1;
+    private long writtenTerm;
     private int served;
     private @Nullable String stale;
 
     Run(long seed, SimulationOptions options) {
+      this(seed, options, false);
+    }
+
+    /** Only a new leader gets writes. A fourth node replaces a voter now and then. */
+    static Run withFewWrites(long seed, LeaseVariant variant) {
+      var options = new SimulationOptions(false, variant, 20, 5, 5, 5, 100, 5);
+      var run = new Run(seed, options, true);
+      run.disks.put("n4", new ListState.Disk());
+      run.start("n4");
+      run.world.later(MOVE_INTERVAL_NANOS, run::move);
+      return run;
+    }
+
+    private void move() {
+      var voters = new ArrayList<>(peers);
+      voters.add(new Peer("n4", "n4", "n4"));
+      voters.remove(world.random().nextInt(voters.size()));
+      logs.forEach((node, log) -> {
+        if (world.alive(node)) {
+          log.changeVoters(ANY_TERM, voters, VoterReplacement.JOINT);
+        }
+      });
+      world.later(world.random().nextLong(2 * MOVE_INTERVAL_NANOS), this::move);
+    }
+
+    private Run(long seed, SimulationOptions options, boolean fewWrites) {
+      this.fewWrites = fewWrites;
       world = new Simulation(seed, options);
       world.onCrash(this::start);
       peers.forEach(peer -> disks.put(peer.id(), new ListState.Disk()));
@@ -103,6 +158,12 @@ class LeaseVariantsTest {
 
     /** Clients go on while a read is interrupted, so they are part of the world. */
     private void clients() {
+      if (fewWrites) {
+        List.copyOf(logs.keySet()).forEach(this::writeIfNewLeader);
+        List.copyOf(logs.keySet()).forEach(this::read);
+        world.later(world.random().nextLong(8_000_000), this::clients);
+        return;
+      }
       int what = world.random().nextInt(3);
       var node = "n" + (1 + world.random().nextInt(3));
       if (what == 0) {
@@ -113,6 +174,14 @@ class LeaseVariantsTest {
       world.later(world.random().nextLong(4_000_000), this::clients);
     }
 
+    private void writeIfNewLeader(String node) {
+      long term = logs.get(node).servingTerm();
+      if (term > writtenTerm) {
+        writtenTerm = term;
+        write(node);
+      }
+    }
+
     private void start(String node) {
       var disk = disks.get(node);
       if (disk == null) {
@@ -121,7 +190,7 @@ class LeaseVariantsTest {
       var state = new ListState(disk, states);
       states.put(node, state);
       try {
-        ReplicatedLog<String> log = world.start(node).open(groupId, peers, state);
+        ReplicatedLog<String> log = world.start(node).open(groupId, node.equals("n4") ? List.of() : peers, state);
         logs.put(node, log);
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
@@ -129,7 +198,7 @@ class LeaseVariantsTest {
     }
 
     @Nullable String go() {
-      for (int step = 0; step < STEPS && stale == null; step++) {
+      for (int step = 0; step < (fewWrites ? 3 * STEPS : STEPS) && stale == null; step++) {
         world.step();
       }
       return stale;

@@ -2,6 +2,8 @@ package dev.stator.replication.simulation;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
+import dev.stator.replication.VoterReplacement;
+import java.util.stream.Stream;
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
@@ -62,11 +64,15 @@ final class Stage {
       var state = new ListState(disk, states);
       states.put(node, state);
       try {
-        logs.put(node, process.open(groupId, PEERS, state));
+        logs.put(node, process.open(groupId, isFounder(node) ? PEERS : List.of(), state));
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
       }
     }
+  }
+
+  private static boolean isFounder(String node) {
+    return PEERS.stream().anyMatch(peer -> peer.id().equals(node));
   }
 
   Stage(LeaseVariant variant) {
@@ -141,9 +147,41 @@ final class Stage {
     world.pass((long) (millis * NANOS_PER_MILLI));
   }
 
-  void elect(String candidate, String voter) {
+  void elect(String candidate, String... voters) {
     noise();
-    group().elect(candidate, List.of(candidate, voter));
+    group().elect(candidate, Stream.concat(Stream.of(candidate), Stream.of(voters)).toList());
+  }
+
+  /** Starts the new node D, and a change to the voters B, D and {@code third}. */
+  void addD(String leader, String third) {
+    parent.disks.put("D", new ListState.Disk());
+    start("D");
+    clockRate("D", 1);
+    var voters = Stream.of("B", "D", third).map(id -> new Peer(id, id, id)).toList();
+    log(leader).changeVoters(ANY_TERM, voters, VoterReplacement.JOINT);
+  }
+
+  /** Starts a read, and delivers the lease extension that it asks for to these voters. */
+  void askForExtension(String leader, String... voters) {
+    read(leader);
+    for (String voter : voters) {
+      SimulatedGroup.askForExtension(replica(leader), replica(voter));
+    }
+  }
+
+  void answerExtension(String leader) {
+    SimulatedGroup.answerExtension(replica(leader));
+  }
+
+  void extend(String leader, String... voters) {
+    askForExtension(leader, voters);
+    answerExtension(leader);
+  }
+
+  /** One round after which neither applies anything. */
+  void commit(String leader, String follower) {
+    send(leader, follower, Long.MAX_VALUE);
+    group().acknowledge(replica(leader), replica(follower));
   }
 
   /** Replicates what the leader has, but nothing behind {@code upTo}. */

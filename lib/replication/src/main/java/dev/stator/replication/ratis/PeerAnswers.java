@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.history.History;
 import dev.stator.replication.ratis.history.HistoryGuard;
@@ -140,6 +141,9 @@ final class PeerAnswers implements PeerServer.Service {
       case PeerCalls.HEARTBEATS ->
           CompletableFuture.completedFuture(
               new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
+      case PeerCalls.EXTEND_LEASES ->
+          CompletableFuture.completedFuture(
+              LeaseExtensions.answer(server, ExtensionBatch.decode(request)).toByteArray());
       case PeerCalls.LOG_REPORT -> {
         var header = RaftRpcRequestProto.parseFrom(request);
         var guard = VoteGuard.of(division(header));

@@ -1,5 +1,9 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.message.ExtensionBatch;
+import dev.stator.replication.ratis.leader.ExtensionSender;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.history.HistoryMessages;
@@ -51,7 +55,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends Raft's four calls as Ratis messages, batches of heartbeats, and requests for a {@link
+ * Sends Raft's four calls as Ratis messages, batches of heartbeats and lease extensions, and requests for a {@link
  * LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers} handles them. Ratis's
  * client and admin APIs are not exposed.
  */
@@ -66,6 +70,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int LOG_REPORT = 6;
   static final int PROGRESS = 8;
   static final int HISTORY = 9;
+  static final int EXTEND_LEASES = 10;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -77,6 +82,10 @@ final class PeerCalls implements RaftServerRpc {
   private final HeartbeatSender heartbeats;
   private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
   private final Executor parallelHeartbeats = new ControlExecutor("parallel-heartbeat");
+  private final ExecutorService extensionThreads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("lease-extension").factory());
+  private final ExtensionSender extensions =
+      new ExtensionSender(extensionThreads, this::sendExtensions);
   private final AtomicLong callIds = new AtomicLong();
   private volatile @Nullable PeerServer port;
 
@@ -93,6 +102,10 @@ final class PeerCalls implements RaftServerRpc {
 
   HeartbeatSender heartbeats() {
     return heartbeats;
+  }
+
+  ExtensionSender extensions() {
+    return extensions;
   }
 
   Executor parallelHeartbeats() {
@@ -249,6 +262,12 @@ final class PeerCalls implements RaftServerRpc {
     return BitSet.valueOf(client.call(address, HEARTBEATS, batch.encode(), meanwhile));
   }
 
+  private BitSet sendExtensions(String peerId, List<ExtensionBatch.Item> items) throws IOException {
+    var address = address(ByteString.copyFromUtf8(peerId));
+    var batch = new ExtensionBatch(server.getId().toString(), peerId, items);
+    return BitSet.valueOf(client.call(address, EXTEND_LEASES, batch.encode(), () -> {}));
+  }
+
   private byte[] call(int kind, RaftRpcRequestProto header, MessageLite request, Runnable meanwhile)
       throws IOException {
     return client.call(address(header.getReplyId()), kind, request.toByteArray(), meanwhile);
@@ -269,6 +288,7 @@ final class PeerCalls implements RaftServerRpc {
 
   @Override
   public void close() throws IOException {
+    extensionThreads.shutdown();
     client.close();
     var listening = port;
     if (listening != null) {

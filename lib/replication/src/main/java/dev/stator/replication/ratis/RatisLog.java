@@ -1,5 +1,7 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.lease.LeaseExtension;
+import java.util.function.Consumer;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.election.Candidacy;
@@ -336,6 +338,16 @@ final class RatisLog implements EntryLog {
         executor.execute(pending.mayBeLogged() ? receipt::lost : receipt::refused);
       }
     });
+  }
+
+  @Override
+  public void extendLease(LeaseExtension extension, Consumer<Boolean> granted) {
+    var known = division;
+    if (known == null || role() != Role.LEADING) {
+      granted.accept(false);
+    } else {
+      var _ = LeaseExtensions.ask(known, extension).thenAccept(granted);
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -514,6 +515,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       opened.close();
     }
     replica.close();
+  }
+
+  boolean grantLease(LeaseExtension extension) {
+    return replica.grantLease(extension);
   }
 
   boolean isFitToLead() {

@@ -2,6 +2,8 @@ package dev.stator.replication.replica;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
+import dev.stator.replication.lease.LeaseExtension;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,16 @@ public interface EntryLog {
    * @param term the entry is refused unless {@link #isInTerm} holds, atomically with the append
    */
   void append(long term, byte[] entry, Receipt receipt);
+
+  /**
+   * Asks every other voter to call {@link Replica#grantLease}, if it is still in the extension's
+   * term. Does not block. {@code granted} is called at most once, on any thread. It gets true only
+   * if all have granted it, and this replica led that term with a committed configuration that was
+   * not joint.
+   */
+  default void extendLease(LeaseExtension extension, Consumer<Boolean> granted) {
+    granted.accept(false);
+  }
 
   /** Whether the process has memory for another large entry. */
   default boolean hasMemory() {

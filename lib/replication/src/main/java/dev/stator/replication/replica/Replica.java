@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
@@ -59,7 +60,7 @@ public final class Replica<R> {
             context.linger(),
             () -> context.clock().get().monotonic(),
             this::send);
-    this.reads = new StrongReads(rule, log, context, commit);
+    this.reads = new StrongReads(rule, log, context, commit, state::mayExtendLease);
   }
 
   /** See {@link ReplicatedState#isFitToLead}. */
@@ -117,6 +118,14 @@ public final class Replica<R> {
 
   public <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
     return reads.read(read, deferred);
+  }
+
+  /** On a voter that is in the extension's term: see {@link LeaseRule#grant}. Does not block. */
+  public boolean grantLease(LeaseExtension extension) {
+    var now = context.clock().get();
+    synchronized (rule) {
+      return rule.grant(extension, now);
+    }
   }
 
   /** Returns the age of the oldest entry in flight, or 0. */
@@ -297,6 +306,12 @@ public final class Replica<R> {
 
   /** Applies a committed configuration entry. It has no lease header, so it grants no lease. */
   public void configured(LogPosition position, List<String> voters, boolean changing) {
+    if (changing) {
+      var now = context.clock().get();
+      synchronized (rule) {
+        rule.votersChanging(now);
+      }
+    }
     if (position.index() > applied.index()) {
       state.configured(position, voters, changing);
       applied = position;

@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import java.util.function.BooleanSupplier;
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseRule;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves strongly consistent reads under {@link LeaseRule}. With a valid lease, a read runs
- * immediately on the caller's thread, without a lock or a Raft round. Otherwise it waits for one of
- * this leader's entries, shared by all waiting reads, and retries.
+ * immediately on the caller's thread, without a lock or a Raft round. Otherwise it waits for a
+ * {@link LeaseRenewal}, shared by all waiting reads, and retries.
  *
  * <p>An entry that was sent after the read arrived confirms it even if the lease has expired by
  * then, as it has when commits are slow. A quorum read always needs such an entry.
@@ -30,6 +31,7 @@ final class StrongReads {
   private final EntryLog log;
   private final ReplicaContext context;
   private final GroupCommit<?> commit;
+  private final LeaseRenewal renewal;
   private final Object lock = new Object();
   private final List<Waiter> waiters = new ArrayList<>();
   private volatile boolean closed;
@@ -44,11 +46,13 @@ final class StrongReads {
 
   private record Found<T>(T value) {}
 
-  StrongReads(LeaseRule rule, EntryLog log, ReplicaContext context, GroupCommit<?> commit) {
+  StrongReads(LeaseRule rule, EntryLog log, ReplicaContext context, GroupCommit<?> commit, BooleanSupplier mayExtend) {
     this.rule = rule;
     this.log = log;
     this.context = context;
     this.commit = commit;
+    this.renewal =
+        new LeaseRenewal(rule, log, context, commit, mayExtend, () -> wake(_ -> true, true));
   }
 
   <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
@@ -77,7 +81,7 @@ final class StrongReads {
     }
     boolean quorum = context.times().quorumReads();
     if (!quorum && rule.shouldRenew(began, now)) {
-      commit.sendEntryUnlessInFlight();
+      renewal.start();
     }
     var value = read.get();
     return rule.holds(began, arrived, context.clock().get()) ? new Found<>(value) : null;
@@ -102,7 +106,7 @@ final class StrongReads {
               () -> context.executor().execute(() -> tryAgain(read, arrived, deadline, answer)));
       return;
     }
-    awaitEntry(read, arrived, deadline)
+    awaitRenewal(read, arrived, deadline)
         .thenAcceptAsync(
             applied -> {
               if (applied) {
@@ -146,7 +150,7 @@ final class StrongReads {
     return context.clock().get().monotonic();
   }
 
-  private CompletableFuture<Boolean> awaitEntry(DeferredRead<?> read, long arrived, long deadline) {
+  private CompletableFuture<Boolean> awaitRenewal(DeferredRead<?> read, long arrived, long deadline) {
     boolean quorum = context.times().quorumReads();
     var woken = new CompletableFuture<Boolean>();
     synchronized (lock) {
@@ -155,7 +159,7 @@ final class StrongReads {
     if (quorum) {
       commit.sendEntry();
     } else {
-      commit.sendEntryUnlessInFlight();
+      renewal.start();
     }
     if (closed || log.role() == Role.FOLLOWING) {
       failed();

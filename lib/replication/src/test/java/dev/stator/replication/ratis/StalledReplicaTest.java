@@ -56,6 +56,16 @@ class StalledReplicaTest {
   }
 
   @Test
+  void aLeaderWithAStalledDiskAndOnlyReadsIsReplaced() throws Exception {
+    var leader = start();
+    var log = cluster.log(leader);
+    stallDisk(leader);
+    Await.until(
+        "the leader resigns", () -> Futures.get(log.read(() -> 1)) instanceof Reading.NotLeader);
+    assertReplaced(leader);
+  }
+
+  @Test
   void aLeaderThatCannotApplyIsReplaced() throws Exception {
     var leader = start();
     cluster.state(leader).beforeApply(recovered::join);
