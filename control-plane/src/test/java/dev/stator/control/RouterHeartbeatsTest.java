@@ -32,7 +32,8 @@ class RouterHeartbeatsTest {
       var diagnostics = new DiagnosticsClient(channels::to);
       var image = ClusterImage.EMPTY.withClusterVersion(4);
       try (var heartbeats =
-          new RouterHeartbeats("0.0.0.0:8000", () -> addresses, channels::to, () -> image)) {
+          new RouterHeartbeats(
+              "0.0.0.0:8000", () -> addresses, channels::to, () -> image, () -> true)) {
         heartbeats.start();
         Await.until(
             "every member knows the router",

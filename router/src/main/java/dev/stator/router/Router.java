@@ -71,6 +71,7 @@ public final class Router implements AutoCloseable {
   private final DaxWiring dax;
   private final InProcessApi api;
   private final RequestReporter reporter;
+  private final RouterHeartbeats heartbeats;
   private final int port;
 
   private Router(
@@ -86,7 +87,9 @@ public final class Router implements AutoCloseable {
       HttpEndpoint http,
       DaxWiring dax,
       InProcessApi api,
-      RequestReporter reporter) {
+      RequestReporter reporter,
+      RouterHeartbeats heartbeats) {
+    this.heartbeats = heartbeats;
     this.parts = parts;
     this.map = map;
     this.controlPlane = controlPlane;
@@ -289,14 +292,15 @@ public final class Router implements AutoCloseable {
                       findings)
                   .serving(new TableScope(config.account(), config.region())),
               slowRequests::read));
-      parts
-          .add(
+      var heartbeats =
+          parts.add(
               new RouterHeartbeats(
                   config.apiAddress(http.port()),
                   controlPlane::addresses,
                   channels::to,
-                  map::image))
-          .start();
+                  map::image,
+                  () -> health.notRoutingBecause().isEmpty()));
+      heartbeats.start();
       var rejected = map.rejected();
       if (config.security().enabled()) {
         var keys =
@@ -317,7 +321,8 @@ public final class Router implements AutoCloseable {
           http,
           dax,
           api,
-          reporter);
+          reporter,
+          heartbeats);
     } catch (IOException | RuntimeException e) {
       parts.close();
       throw e;
@@ -374,6 +379,10 @@ public final class Router implements AutoCloseable {
   /** Returns the sources of this router's health findings, to which the caller may add. */
   public FindingSources findings() {
     return findings;
+  }
+
+  public RouterHeartbeats heartbeats() {
+    return heartbeats;
   }
 
   public InProcessApi api() {

@@ -189,6 +189,8 @@ final class SimulatedClients {
       readDirectly(table, keys, strong);
     } else if (keys.size() > 1) {
       router.readBatch(table, keys, strong);
+    } else if (strong && random.nextBoolean()) {
+      router.readPage(table, keys.getFirst());
     } else {
       var _ = router.read(table, keys.getFirst(), strong);
     }

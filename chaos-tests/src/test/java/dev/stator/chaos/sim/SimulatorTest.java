@@ -53,6 +53,7 @@ class SimulatorTest {
           "routed ConditionFailed",
           "routed Found",
           "routed grouped reads",
+          "routed local pages",
           "routed batch writes",
           "routed not admitted",
           "routed THROTTLING",
@@ -164,6 +165,7 @@ class SimulatorTest {
   @ParameterizedTest
   @CsvSource({
     "BATCH_READ_NOT_CONSISTENT, batch answered with version",
+    "PAGE_NOT_CONFIRMED, page answered with version",
     "UNKNOWN_WRITE_THROTTLED, although its client received THROTTLING"
   })
   void aRouterCheckFindsItsBug(Defect defect, String message) throws IOException {

@@ -73,11 +73,10 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
               .asRuntimeException());
       return;
     }
-    known.record(
-        KnownRouter.uniqueAddress(address, CallerAddress.current()),
-        request.getInstance(),
-        request.getStopping());
-    reply.onNext(RouterHeartbeatReply.getDefaultInstance());
+    String unique = KnownRouter.uniqueAddress(address, CallerAddress.current());
+    known.record(unique, request.getInstance(), request.getStopping(), request.getReady());
+    boolean othersReady = !request.getReady() && known.areMostOthersReady(unique);
+    reply.onNext(RouterHeartbeatReply.newBuilder().setOthersReady(othersReady).build());
     reply.onCompleted();
   }
 

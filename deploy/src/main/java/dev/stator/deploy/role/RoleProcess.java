@@ -13,6 +13,7 @@ import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.deploy.sizing.YoungGeneration;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.rpc.node.ItemExchange;
@@ -64,6 +65,9 @@ final class RoleProcess implements AutoCloseable {
 
   /** The storage node of this process by its ID, once it has registered. */
   final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
+
+  /** Reads a page from the storage node of this process, if it has one, to warm up. */
+  volatile LongFunction<List<Bytes>> samplePages = _ -> List.of();
 
   /** Local mode replaces it once it knows its number of nodes. */
   ProcessSizing sizing;

@@ -27,6 +27,9 @@ import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
+import dev.stator.deploy.sizing.JvmModes;
+import dev.stator.deploy.warmup.SamplePages;
+import dev.stator.deploy.warmup.WarmUp;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.router.Router;
 import dev.stator.router.RouterConfig;
@@ -40,12 +43,14 @@ import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +171,10 @@ final class RouterRole implements Role {
         watch.recordWith(recorder, router.controlPlane());
         watch.start();
         router.findings().add(Finding.Check.SETTINGS, watch::findings);
+        // Without the optimizing compiler, there is little to wait for.
+        if (JvmModes.detect().optimizingCompiler()) {
+          warmUp(router, inherited, process);
+        }
         process.health.requireToBeReady(
             "router",
             () -> {
@@ -175,6 +184,35 @@ final class RouterRole implements Role {
         return serve(router, inherited, az, regionPort, daxPort, tracing, process);
       };
     };
+  }
+
+  private static void warmUp(Router router, RouterConfig config, RoleProcess process) {
+    var compiler = ManagementFactory.getCompilationMXBean();
+    var warmUp =
+        new WarmUp(
+            () -> warmUpNeed(router),
+            new SamplePages(
+                process.samplePages, config.security().enabled() ? config.security().tls() : null),
+            () -> TimeUnit.MILLISECONDS.toNanos(compiler.getTotalCompilationTime()),
+            System::nanoTime);
+    process.health.requireToBeReady("warm-up", warmUp::notReadyBecause);
+    process.lifecycle.onSignal(warmUp::close);
+    process.closing.add(warmUp).start();
+  }
+
+  private static WarmUp.Need warmUpNeed(Router router) {
+    var map = router.map();
+    var heartbeats = router.heartbeats();
+    if (map.clusterId().isEmpty()) {
+      return WarmUp.Need.NO_MAP;
+    }
+    if (map.tables().isEmpty()) {
+      return WarmUp.Need.NO;
+    }
+    if (!heartbeats.hasAsked()) {
+      return WarmUp.Need.UNKNOWN;
+    }
+    return heartbeats.areOthersReady() ? WarmUp.Need.YES : WarmUp.Need.NO;
   }
 
   private RouterConfig config(Settings settings, RoleProcess process, Consumer<String> warnings)

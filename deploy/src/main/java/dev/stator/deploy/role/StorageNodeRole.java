@@ -204,6 +204,7 @@ final class StorageNodeRole implements Role {
     node.findings().add(Finding.Check.SETTINGS, watch::findings);
     node.registered()
         .thenAccept(id -> process.exchanges.put(id, new InProcessExchange(node.exchange())));
+    process.samplePages = node::samplePage;
     process.exitIfRejected("storage-node", node.rejected());
     process.health.requireToBeCaughtUp("node", node::notReadyBecause);
     process.health.requireToBeAlive("replication", node::notAliveBecause);

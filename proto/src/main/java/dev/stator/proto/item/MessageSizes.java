@@ -28,7 +28,7 @@ public final class MessageSizes {
           case StorageCall.Get get -> get.rowKey().length();
           case StorageCall.GetMany get ->
               elements(get.rowKeys()) + get.rowKeys().stream().mapToLong(Bytes::length).sum();
-          case StorageCall.Range(_, var read) -> of(read);
+          case StorageCall.Range(_, var read, _) -> of(read);
           case StorageCall.SearchVectors(_, var search) -> VectorCallCodec.encodedBytes(search);
           case StorageCall.Count _, StorageCall.AwaitShipped _, StorageCall.VectorStatus _ -> 0;
           case StorageCall.Shards _, StorageCall.Changes _, StorageCall.ReplicaScan _ -> 0;
@@ -63,6 +63,7 @@ public final class MessageSizes {
                       .mapToLong(match -> match.rowKey().length() + length(match.item()))
                       .sum();
           case StorageReply.VectorStatus _, StorageReply.IndexIncomplete _ -> 0;
+          case StorageReply.Unchanged _ -> 0;
           case StorageReply.Shards shards -> 4 * elements(shards.shards());
           case StorageReply.Moved(var known) -> 8 * elements(known);
           case StorageReply.Counted _, StorageReply.Shipped _, StorageReply.NotLeader _ -> 0;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param fetchedBytes the size of the items fetched from the table for an index read, each rounded
  *     up to whole read units
  * @param weight what counts towards the read's {@code bytesMax}: the {@link
- *     dev.stator.model.item.PageWeight}s of the evaluated items, plus {@code fetchedBytes}
+ *     dev.stator.model.item.PageWeight}s of the evaluated items, plus {@code fetchedBytes}. It can
+ *     be lower if the read has reached its {@code itemsMax}
  * @param lastKey the encoded key attributes of the last item evaluated, or null if there was none
  * @param resume where the unread part begins: forwards from this row key, or backwards below it.
  *     Null if the whole range was read

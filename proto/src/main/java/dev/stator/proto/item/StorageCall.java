@@ -6,6 +6,7 @@ import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
 import dev.stator.proto.vector.VectorSearch;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a router asks of a replica. */
 public sealed interface StorageCall {
@@ -63,8 +64,26 @@ public sealed interface StorageCall {
     }
   }
 
-  /** Reads items in the order of their keys, as far as this partition holds the range. */
-  record Range(long partitionId, RangeRead read) implements StorageCall {}
+  /**
+   * Reads items in the order of their keys, as far as this partition holds the range.
+   *
+   * @param check only for a consistent read without capacity limits
+   */
+  record Range(long partitionId, RangeRead read, @Nullable VersionCheck check)
+      implements StorageCall {
+    public Range(long partitionId, RangeRead read) {
+      this(partitionId, read, null);
+    }
+  }
+
+  /**
+   * The version of the follower in the caller's process.
+   *
+   * @param confirmed if false, a leader with this version answers {@link StorageReply.Unchanged}
+   *     instead of a page. If true, it has done so, and the follower returns the page if it still
+   *     has this version
+   */
+  record VersionCheck(ReplicaVersion version, boolean confirmed) {}
 
   /**
    * Asks how many items of a table the partition holds, and how large they are.

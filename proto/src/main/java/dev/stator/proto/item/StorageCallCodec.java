@@ -8,6 +8,7 @@ import dev.stator.proto.wire.StorageCallMessage;
 import dev.stator.proto.wire.StorageCallMessage.AwaitShippedCall;
 import dev.stator.proto.wire.StorageCallMessage.CountCall;
 import dev.stator.proto.wire.StorageCallMessage.GetCall;
+import org.jspecify.annotations.Nullable;
 
 /** Calls to storage nodes as messages. */
 public final class StorageCallCodec {
@@ -42,8 +43,16 @@ public final class StorageCallCodec {
         var get = message.getGetManyBuilder().setTableId(tableId).setConsistent(consistent);
         rowKeys.forEach(rowKey -> get.addRowKeys(Wire.string(rowKey)));
       }
-      case StorageCall.Range(var partitionId, var read) ->
-          message.setRange(RangeCodec.encode(read));
+      case StorageCall.Range(_, var read, var check) -> {
+        message.setRange(RangeCodec.encode(read));
+        if (check != null) {
+          message
+              .getVersionCheckBuilder()
+              .setIndex(check.version().index())
+              .setDigest(check.version().digest())
+              .setConfirmed(check.confirmed());
+        }
+      }
       case StorageCall.Count(var partitionId, var tableId, var from) ->
           message.setCount(CountCall.newBuilder().setTableId(tableId).setFrom(Wire.string(from)));
       case StorageCall.AwaitShipped await -> message.setAwaitShipped(toMessage(await));
@@ -80,6 +89,14 @@ public final class StorageCallCodec {
     return message.getLimited() ? new StorageCall.Limited(call) : call;
   }
 
+  private static StorageCall.@Nullable VersionCheck versionCheck(StorageCallMessage message) {
+    var check = message.getVersionCheck();
+    return message.hasVersionCheck()
+        ? new StorageCall.VersionCheck(
+            new ReplicaVersion(check.getIndex(), check.getDigest()), check.getConfirmed())
+        : null;
+  }
+
   private static StorageCall body(StorageCallMessage message) {
     return switch (message.getBodyCase()) {
       case WRITE -> new StorageCall.Write(message.getPartitionId(), Wire.bytes(message.getWrite()));
@@ -100,7 +117,10 @@ public final class StorageCallCodec {
             get.getConsistent());
       }
       case RANGE ->
-          new StorageCall.Range(message.getPartitionId(), RangeCodec.decode(message.getRange()));
+          new StorageCall.Range(
+              message.getPartitionId(),
+              RangeCodec.decode(message.getRange()),
+              versionCheck(message));
       case COUNT ->
           new StorageCall.Count(
               message.getPartitionId(),

@@ -41,6 +41,9 @@ public sealed interface StorageReply {
   /** The items of a range. */
   record Ranged(RangePage page) implements StorageReply {}
 
+  /** The leader has the version of a {@link StorageCall.VersionCheck}, and serves the range. */
+  record Unchanged() implements StorageReply {}
+
   /**
    * The counts of a table in one partition.
    *

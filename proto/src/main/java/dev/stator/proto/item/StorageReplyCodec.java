@@ -40,6 +40,7 @@ public final class StorageReplyCodec {
       case StorageReply.VectorStatus(var status) ->
           message.setVectorStatus(VectorCallCodec.toMessage(status));
       case StorageReply.IndexIncomplete() -> message.setIndexIncomplete(true);
+      case StorageReply.Unchanged() -> message.setUnchanged(true);
       case StorageReply.Shipped() -> message.setShipped(true);
       case StorageReply.Shards shards -> message.setShards(ShardCodec.toMessage(shards));
       case StorageReply.Changes(var page) -> message.setChanges(ShardCodec.toMessage(page));
@@ -98,6 +99,7 @@ public final class StorageReplyCodec {
       case VECTOR_STATUS ->
           new StorageReply.VectorStatus(VectorCallCodec.fromMessage(message.getVectorStatus()));
       case INDEX_INCOMPLETE -> new StorageReply.IndexIncomplete();
+      case UNCHANGED -> new StorageReply.Unchanged();
       case SHIPPED -> new StorageReply.Shipped();
       case MOVED ->
           new StorageReply.Moved(

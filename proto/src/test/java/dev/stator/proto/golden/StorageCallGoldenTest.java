@@ -32,6 +32,7 @@ import dev.stator.proto.item.NumberedCall;
 import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
@@ -90,6 +91,12 @@ class StorageCallGoldenTest {
                 TABLE_ID, 2, List.of(KeyRange.ALL), vector, 3, null, null, null, null, 4, false)));
     check("vector status", new StorageCall.VectorStatus(1, TABLE_ID, 2, START));
     check("get many", new StorageCall.GetMany(1, TABLE_ID, List.of(START, END), true));
+    check(
+        "range with a version check",
+        new StorageCall.Range(
+            1,
+            new RangeRead(TABLE_ID, RANGE, false, 2, 3, true, null, null, false),
+            new StorageCall.VersionCheck(new ReplicaVersion(4, -5), true)));
     golden.requireEveryCaseOf(StorageCall.class);
     golden.verify();
   }
@@ -136,6 +143,7 @@ class StorageCallGoldenTest {
                 new StorageReply.FoundMany.Result(0, new StorageReply.Found(ITEM, 1, 2)),
                 new StorageReply.FoundMany.Result(3, new StorageReply.Found(null, 0, 0)))));
     check("found none of many", StorageReply.FoundMany.NONE);
+    check("unchanged", new StorageReply.Unchanged());
     golden.requireEveryCaseOf(StorageReply.class);
     golden.verify();
   }

@@ -64,7 +64,7 @@ record Access(ItemOrder order, Bytes key, Shape shape) {
     return switch (call) {
       case StorageCall.Get get -> item(reader.table(get.tableId()), get.rowKey());
       case StorageCall.Observe observe -> item(reader.tableOf(observe.rowKey()), observe.rowKey());
-      case StorageCall.Range(_, var read) -> range(reader.table(read.tableId()), read);
+      case StorageCall.Range(_, var read, _) -> range(reader.table(read.tableId()), read);
       case StorageCall.Write(_, var command) ->
           ofWrites(CommandCodec.decode(command).body().writes(), reader);
       default -> List.of();

@@ -14,6 +14,12 @@ final class CallCost {
   /** The type and the longest encoding of a number in a list. */
   private static final int ELEMENT_BYTES_MAX = 1 + NumberCodec.ENCODED_BYTES_MAX;
 
+  /**
+   * The leader's part of a page that a follower reads. With it, the leader samples the page's key
+   * for splits and hot keys.
+   */
+  private static final double CONFIRMATION_UNITS = CapacityUnits.read(0, true);
+
   private CallCost() {}
 
   /**
@@ -25,8 +31,10 @@ final class CallCost {
   static double units(StorageCall call, StorageReply reply, int access) {
     return switch (reply) {
       case StorageReply.Found found -> CapacityUnits.read(found.size(), !isEventualRead(call));
+      case StorageReply.Unchanged _ -> CONFIRMATION_UNITS;
       case StorageReply.Ranged(var page) ->
-          CapacityUnits.read(page.scannedBytes() + page.fetchedBytes(), !isEventualRead(call));
+          CapacityUnits.read(page.scannedBytes() + page.fetchedBytes(), !isEventualRead(call))
+              - (isConfirmed(call) ? CONFIRMATION_UNITS : 0);
       case StorageReply.Matched(var found) -> CapacityUnits.read(found.examinedBytes(), false);
       case StorageReply.Observed(var seen) -> CapacityUnits.read(seen.size(), true);
       case StorageReply.Written(Outcome.Each(var outcomes)) -> 2 * units(outcomes.get(access));
@@ -70,6 +78,10 @@ final class CallCost {
       }
     }
     return Math.max(1, bytes / 1024);
+  }
+
+  private static boolean isConfirmed(StorageCall call) {
+    return call instanceof StorageCall.Range(_, _, var check) && check != null && check.confirmed();
   }
 
   static boolean isEventualRead(StorageCall call) {

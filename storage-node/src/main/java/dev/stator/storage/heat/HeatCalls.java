@@ -159,7 +159,7 @@ final class HeatCalls implements CallHandler {
     return switch (call) {
       case StorageCall.Get get ->
           new StorageCall.Get(get.partitionId(), get.tableId(), get.rowKey(), true);
-      case StorageCall.Range(var partitionId, var read) ->
+      case StorageCall.Range(var partitionId, var read, _) ->
           new StorageCall.Range(partitionId, read.asConsistent());
       default -> call;
     };
@@ -185,7 +185,7 @@ final class HeatCalls implements CallHandler {
   private boolean serves(StorageCall call, Access access) {
     var range = partition.state().range();
     return range != null
-        && (call instanceof StorageCall.Range(_, var read)
+        && (call instanceof StorageCall.Range(_, var read, _)
             ? range.reach(read.range(), read.backwards()) != null
             : range.contains(access.key()))
         && (CallCost.isEventualRead(call) || partition.log().status().role().equals("LEADER"));

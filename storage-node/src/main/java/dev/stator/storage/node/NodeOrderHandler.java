@@ -11,6 +11,7 @@ import dev.stator.proto.node.RunningDigest;
 import dev.stator.proto.node.VersionedResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
+import dev.stator.rpc.node.NodeClient.IndexCommand;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.rpc.node.NodeClient.Verification;
@@ -181,8 +182,8 @@ public final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public Shipment shipIndexRows(long partitionId, Bytes command) {
-    return indexes.shipIndexRows(partitionId, command);
+  public List<Shipment> shipIndexRows(List<IndexCommand> commands) {
+    return indexes.shipIndexRows(commands);
   }
 
   @Override

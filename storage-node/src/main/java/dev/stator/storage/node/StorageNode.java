@@ -1,10 +1,12 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.health.FindingSources;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,12 @@ public interface StorageNode extends AutoCloseable {
 
   /** Returns the data path as direct method calls, for routers in this process. */
   ItemExchange exchange();
+
+  /**
+   * Reads up to 100 items of some replica and table, to warm up. The number chooses them. The read
+   * is not counted as load. Blocks, and may return nothing.
+   */
+  List<Bytes> samplePage(long number);
 
   /** Returns the node's cluster map, which is empty until it has registered. */
   ClusterImage map();

@@ -1,9 +1,11 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.membership.RemovedNodes;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.NodeIdentity;
@@ -42,6 +44,7 @@ import dev.stator.storage.cachetail.TailPublisher;
 import dev.stator.storage.datatask.TaskRunner;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.recovery.SurvivorPromoter;
+import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.row.ValueCodec;
 import dev.stator.storage.service.DataTaskService;
@@ -52,10 +55,12 @@ import dev.stator.storage.service.NodeSurveyService;
 import dev.stator.storage.service.ReplicaRecoveryService;
 import dev.stator.storage.service.TailService;
 import dev.stator.storage.serving.Partition;
+import dev.stator.storage.serving.SamplePage;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -473,6 +478,22 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     return refusal == null
         ? node.replicas().call(call, context)
         : CompletableFuture.completedFuture(refusal);
+  }
+
+  @Override
+  public @Nullable ReplicaVersion followerVersion(long partitionId) {
+    var node = serving;
+    return node == null ? null : node.replicas().followerVersion(partitionId);
+  }
+
+  @Override
+  public List<Bytes> samplePage(long number) {
+    var node = serving;
+    var replicas = node == null ? List.<OpenReplica>of() : List.copyOf(node.replicas().all());
+    return replicas.isEmpty()
+        ? List.of()
+        : SamplePage.read(
+            replicas.get((int) (number % replicas.size())).partition(), number / replicas.size());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.stator.storage.partition;
 
 import dev.stator.model.feed.SkewPeriod;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.SnapshotProgress;
@@ -66,6 +67,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private final ApplyMeter meter = new ApplyMeter();
   private final PartitionReader reader = new PartitionReader();
   private volatile StoredPosition applied = StoredPosition.NONE;
+  private volatile @Nullable ReplicaVersion version;
   private volatile @Nullable StoredVoters voters;
   private volatile int semanticsVersion = 1;
   private volatile boolean releasedBase;
@@ -162,6 +164,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       semanticsVersion = opened.semanticsVersion();
       releasedBase = store.isBase();
       opened.core().publish(store.range());
+      publishVersion();
       environment.onReshape().run();
       return new LogPosition(applied.term(), applied.index());
     } catch (IOException | RuntimeException e) {
@@ -310,6 +313,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       if (position.index() <= applied.index()) {
         return Collections.nCopies(commands.size(), new Outcome.Expired());
       }
+      version = null;
       reader.enterTerm(position.term());
       var decoded = new ArrayList<LogCommand>(commands.size());
       commands.forEach(command -> decoded.add(CommandCodec.decode(command)));
@@ -322,12 +326,26 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
           current.apply(
               position, EntryStamp.decode(stamp), decoded, start, after -> applied = after);
       semanticsVersion = current.semanticsVersion();
+      publishVersion();
       meter.applied(decoded, System.nanoTime() - startNanos);
       return outcomes;
     } catch (RuntimeException | Error e) {
       environment.onFault().accept(e);
       throw e;
     }
+  }
+
+  private void publishVersion() {
+    var position = applied;
+    version = new ReplicaVersion(position.digestIndex(), position.digest());
+  }
+
+  /**
+   * Returns the version of everything that a read can see, or null while that is changing. A read
+   * between two calls with equal results belongs to that version.
+   */
+  public @Nullable ReplicaVersion version() {
+    return version;
   }
 
   private void requireNext(LogPosition position) {
@@ -485,6 +503,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
 
   @Override
   public void close() {
+    version = null;
     rangeAtClose = lastRange();
     var store = reader.release();
     verifications.cancelAll();

@@ -6,7 +6,6 @@ import dev.stator.model.expression.ConditionEvaluator;
 import dev.stator.model.expression.ProjectionEvaluator;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
-import dev.stator.model.item.PageWeight;
 import dev.stator.model.key.ItemOrder;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.KeyAttribute;
@@ -62,16 +61,13 @@ public final class RangeReader {
   /** Null if the table or index is unknown here, in which case it has no rows here. */
   private final @Nullable ItemOrder order;
 
-  /** The name of the table's sort key, if it has one. */
-  private final @Nullable Bytes sortKey;
-
+  private final StepWeight weight;
   private final @Nullable ProjectionEvaluator projection;
   private final List<Bytes> items = new ArrayList<>();
   private int count;
   private int scanned;
   private long scannedBytes;
   private long fetchedBytes;
-  private long weight;
   private int rowsRead;
   private long bytesRead;
   private @Nullable Bytes lastItem;
@@ -83,7 +79,7 @@ public final class RangeReader {
     this.limits = limits;
     this.order = source.table() == null ? null : order(source.table(), read.index());
     var key = order == null ? null : order.table().sortKey();
-    this.sortKey = key == null ? null : Bytes.utf8(key.name());
+    this.weight = new StepWeight(key == null ? null : Bytes.utf8(key.name()));
   }
 
   private static @Nullable ItemOrder order(TableSchema table, int index) {
@@ -142,7 +138,7 @@ public final class RangeReader {
     bytesRead += value.length;
     var row = RowFormat.decode(value);
     scannedBytes += row.size();
-    weight += PageWeight.of(row.item(), row.size(), sortKey);
+    weight.addItem(row.item(), row.size());
     if (!read.fetches()) {
       return row.item();
     }
@@ -155,7 +151,7 @@ public final class RangeReader {
     var item = RowFormat.decode(fetched);
     long bytes = CapacityUnits.wholeUnitBytes(item.size());
     fetchedBytes += bytes;
-    weight += bytes;
+    weight.addBytes(bytes);
     return item.item();
   }
 
@@ -172,7 +168,7 @@ public final class RangeReader {
   }
 
   private boolean boundReached() {
-    return scanned >= read.itemsMax() || weight >= read.bytesMax();
+    return scanned >= read.itemsMax() || weight.reaches(read.bytesMax());
   }
 
   private boolean stepDone(long until) {
@@ -189,7 +185,7 @@ public final class RangeReader {
         scanned,
         scannedBytes,
         fetchedBytes,
-        weight,
+        scanned >= read.itemsMax() ? weight.lowerBound() : weight.exact(),
         lastKey,
         resume,
         resume != null || boundReached());

@@ -27,7 +27,7 @@ final class MissingItems {
         case StorageCall.GetMany get -> get.rowKeys().stream().anyMatch(this::contains);
         case StorageCall.Observe observe -> contains(observe.rowKey());
         // Any partition of a global index can lack rows of the missing items.
-        case StorageCall.Range(_, var read) ->
+        case StorageCall.Range(_, var read, _) ->
             read.tableId() == table.tableId()
                 && (table.globalIndex(read.index()) != null || keys.overlaps(read.range()));
         case StorageCall.SearchVectors(_, var search) ->

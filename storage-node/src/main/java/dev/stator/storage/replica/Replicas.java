@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.NodeIdentity;
@@ -152,6 +153,12 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     return replica == null
         ? CompletableFuture.completedFuture(new StorageReply.NoPartition())
         : replica.partition().call(call, context);
+  }
+
+  @Override
+  public @Nullable ReplicaVersion followerVersion(long partitionId) {
+    var replica = open.get(partitionId);
+    return replica == null ? null : replica.partition().followerVersion();
   }
 
   public @Nullable OpenReplica get(long partitionId) {

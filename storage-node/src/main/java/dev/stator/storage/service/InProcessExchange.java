@@ -1,5 +1,6 @@
 package dev.stator.storage.service;
 
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.rpc.node.CallContext;
@@ -7,6 +8,7 @@ import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data path from a router to the node in its own process, when other nodes have replicas too.
@@ -37,6 +39,11 @@ public final class InProcessExchange implements ItemExchange {
       Thread.startVirtualThread(() -> FlushScope.run(start));
     }
     return reply;
+  }
+
+  @Override
+  public @Nullable ReplicaVersion followerVersion(long partitionId) {
+    return node.followerVersion(partitionId);
   }
 
   private void start(StorageCall call, CallContext context, CompletableFuture<StorageReply> reply) {

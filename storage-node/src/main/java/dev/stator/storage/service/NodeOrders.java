@@ -10,6 +10,7 @@ import dev.stator.proto.node.RunningDigest;
 import dev.stator.proto.node.VersionedResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
+import dev.stator.rpc.node.NodeClient.IndexCommand;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.rpc.node.NodeClient.Verification;
@@ -78,8 +79,8 @@ public interface NodeOrders {
   /** Proposes a command and returns once it is applied. */
   VersionedResult propose(FencingToken token, long partitionId, Bytes command);
 
-  /** Like {@link #propose}, for global index rows from another partition. */
-  Shipment shipIndexRows(long partitionId, Bytes command);
+  /** Like {@link #propose}, for global index rows from other partitions. */
+  List<Shipment> shipIndexRows(List<IndexCommand> commands);
 
   /** Returns the progress of an index backfill in a partition that this node leads. */
   Backfill indexProgress(BackfillQuestion question);

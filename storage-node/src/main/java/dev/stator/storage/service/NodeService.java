@@ -38,6 +38,8 @@ import dev.stator.proto.wire.TransferLeadershipRequest;
 import dev.stator.proto.wire.TrimStreamRequest;
 import dev.stator.proto.wire.VerifyReply;
 import dev.stator.proto.wire.VerifyRequest;
+import dev.stator.rpc.node.NodeClient.IndexCommand;
+import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.gsi.propagation.BackfillQuestion;
 import dev.stator.storage.merge.leader.FreezeOrder;
@@ -51,6 +53,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -246,16 +249,25 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
   @Override
   public void shipIndexRows(
       ProposeCommandRequest request, StreamObserver<ShipIndexRowsReply> reply) {
+    var commands =
+        Stream.concat(Stream.of(request), request.getMoreList().stream())
+            .map(each -> new IndexCommand(each.getPartitionId(), bytes(each.getCommand())))
+            .toList();
     answer(
         reply,
         node -> {
-          var shipment = node.shipIndexRows(request.getPartitionId(), bytes(request.getCommand()));
-          return ShipIndexRowsReply.newBuilder()
-              .setOrder(NodeCodec.encode(shipment.order()))
-              .addAllElsewhere(shipment.elsewhere().stream().map(ClusterCodec::encode).toList())
-              .addAllThrottles(shipment.throttles().stream().map(HeatCodec::encode).toList())
-              .build();
+          var shipments = node.shipIndexRows(commands);
+          var first = encode(shipments.getFirst());
+          shipments.stream().skip(1).forEach(shipment -> first.addMore(encode(shipment)));
+          return first.build();
         });
+  }
+
+  private static ShipIndexRowsReply.Builder encode(Shipment shipment) {
+    return ShipIndexRowsReply.newBuilder()
+        .setOrder(NodeCodec.encode(shipment.order()))
+        .addAllElsewhere(shipment.elsewhere().stream().map(ClusterCodec::encode).toList())
+        .addAllThrottles(shipment.throttles().stream().map(HeatCodec::encode).toList());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.stator.storage.serving;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.ReplicatedLog;
@@ -9,6 +10,7 @@ import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.partition.PartitionStateMachine;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The entry point for calls to one replica. Thread-safe; never blocks. */
 public final class Partition implements CallHandler {
@@ -52,7 +54,7 @@ public final class Partition implements CallHandler {
       case StorageCall.Write write -> writes.write(write.command(), context);
       case StorageCall.Get get -> reads.get(get, context);
       case StorageCall.GetMany get -> reads.getMany(get, context);
-      case StorageCall.Range range -> reads.range(range.read(), context);
+      case StorageCall.Range range -> reads.range(range, context);
       case StorageCall.Count count -> reads.count(count, context);
       default ->
           throw new IllegalStateException("No feature answers " + call.getClass().getSimpleName());
@@ -71,6 +73,11 @@ public final class Partition implements CallHandler {
   /** Whether the node accepts new data, which it does not while its disk is nearly full. */
   public boolean acceptsData() {
     return writes.acceptsData();
+  }
+
+  /** Returns null if this replica serves as the leader, or its node is slow. */
+  public @Nullable ReplicaVersion followerVersion() {
+    return log.servingTerm() == 0 && state.isFitToLead() ? state.version() : null;
   }
 
   public long partitionId() {

@@ -5,6 +5,7 @@ import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.DeferredRead;
@@ -49,6 +50,9 @@ public final class PartitionReads {
   private static final int GET_MANY_EXCESS_MISSES = 4;
 
   private static final StorageReply CACHE_MISS = new StorageReply.Unavailable("not in memory");
+
+  private static final StorageReply OTHER_VERSION =
+      new StorageReply.Unavailable("the replica has another version");
 
   private final ReplicatedLog<Outcome> log;
   private final PartitionStateMachine state;
@@ -205,26 +209,52 @@ public final class PartitionReads {
         });
   }
 
-  CompletableFuture<StorageReply> range(RangeRead read, CallContext context) {
+  CompletableFuture<StorageReply> range(StorageCall.Range call, CallContext context) {
+    var read = call.read();
     var kind = read.isQuery() ? ReadPool.Kind.QUERY : ReadPool.Kind.SCAN;
     var source = new ReadPool.Source(read.tableId(), kind, context);
-    return resources.diskReads.submit(source, () -> startRange(source, read));
+    var check = call.check();
+    var confirmed = check != null && check.confirmed() ? check.version() : null;
+    Supplier<CompletableFuture<StorageReply>> page =
+        () -> resources.diskReads.submit(source, () -> startRange(source, read, confirmed));
+    if (check == null || confirmed != null || !check.version().equals(state.version())) {
+      return page.get();
+    }
+    var compared = readHere(source, true, () -> compare(read, check.version()));
+    return compared.thenCompose(reply -> reply.equals(OTHER_VERSION) ? page.get() : compared);
+  }
+
+  /** A fence is not in the log, so the caller's replica would not know it. */
+  private StorageReply compare(RangeRead read, ReplicaVersion version) {
+    boolean sameBefore = version.equals(state.version());
+    var range = state.reader().unfencedRange();
+    return sameBefore
+            && range != null
+            && range.reach(read.range(), read.backwards()) != null
+            && version.equals(state.version())
+        ? new StorageReply.Unchanged()
+        : OTHER_VERSION;
   }
 
   /**
    * Reads the first rows like a single row. A read that needs more continues as a scan. While
    * similar reads queue there, it queues before it reads anything, so that a refusal wastes no
    * work.
+   *
+   * @param confirmed a version that the leader has confirmed, which replaces the lease
    */
-  private CompletableFuture<StorageReply> startRange(ReadPool.Source source, RangeRead read) {
+  private CompletableFuture<StorageReply> startRange(
+      ReadPool.Source source, RangeRead read, @Nullable ReplicaVersion confirmed) {
+    boolean needsLease = read.consistent() && confirmed == null;
     if (read.itemsMax() > 1 && resources.scans.readsPerThread(source) >= BACKLOG_READS_PER_THREAD) {
-      return continueAsScan(source, 0, read.consistent(), () -> scanStep(source, read));
+      return continueAsScan(source, 0, needsLease, () -> scanStep(source, read, confirmed));
     }
     var first =
-        readHere(source, read.consistent(), () -> localRange(read, RangeReader.StepLimits.BRIEF));
+        readHere(
+            source, needsLease, () -> localRange(read, RangeReader.StepLimits.BRIEF, confirmed));
     return first.thenCompose(reply ->
         reply instanceof StorageReply.Ranged(var page) && continuesHere(read.behind(page))
-            ? continueRange(source, page, Objects.requireNonNull(read.behind(page)))
+            ? continueRange(source, page, Objects.requireNonNull(read.behind(page)), confirmed)
             : first);
   }
 
@@ -235,9 +265,10 @@ public final class PartitionReads {
 
   /** If the rest is refused, this returns the first part, and the router continues after it. */
   private CompletableFuture<StorageReply> continueRange(
-      ReadPool.Source source, RangePage first, RangeRead rest) {
+      ReadPool.Source source, RangePage first, RangeRead rest, @Nullable ReplicaVersion confirmed) {
+    boolean needsLease = rest.consistent() && confirmed == null;
     return continueAsScan(
-            source, first.itemBytes(), rest.consistent(), () -> scanStep(source, rest))
+            source, first.itemBytes(), needsLease, () -> scanStep(source, rest, confirmed))
         .thenApply(reply ->
             switch (reply) {
               case StorageReply.Ranged(var next) -> new StorageReply.Ranged(first.and(next));
@@ -250,12 +281,14 @@ public final class PartitionReads {
   /**
    * Reads little while the caller's stream is congested, because a large reply could be dropped.
    */
-  private StorageReply scanStep(ReadPool.Source source, RangeRead read) {
+  private StorageReply scanStep(
+      ReadPool.Source source, RangeRead read, @Nullable ReplicaVersion confirmed) {
     return localRange(
         read,
         source.context().hasRoomForLargeReply()
             ? RangeReader.StepLimits.LONG
-            : RangeReader.StepLimits.CONGESTED);
+            : RangeReader.StepLimits.CONGESTED,
+        confirmed);
   }
 
   private StorageReply counted(int tableId, Bytes from) {
@@ -266,8 +299,16 @@ public final class PartitionReads {
             count.value().items(), count.value().bytes(), count.value().indexes(), count.range());
   }
 
-  private StorageReply localRange(RangeRead read, RangeReader.StepLimits limits) {
+  private StorageReply localRange(
+      RangeRead read, RangeReader.StepLimits limits, @Nullable ReplicaVersion confirmed) {
+    if (confirmed != null && !confirmed.equals(state.version())) {
+      return OTHER_VERSION;
+    }
     try (var rows = state.reader().open(read, limits.brief())) {
+      // The cursor has a snapshot, so later entries do not matter.
+      if (confirmed != null && !confirmed.equals(state.version())) {
+        return OTHER_VERSION;
+      }
       if (rows == null) {
         return moved();
       }

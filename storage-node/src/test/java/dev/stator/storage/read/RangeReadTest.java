@@ -291,7 +291,7 @@ class RangeReadTest {
         count,
         scanned,
         bytes,
-        weight,
+        scanned == read.itemsMax() ? 0 : weight,
         last == null
             ? null
             : ProjectionEvaluator.project(new Projection(List.of(path("p"), path("s"))), last),
@@ -397,7 +397,7 @@ class RangeReadTest {
           all.count(),
           all.scanned(),
           all.scannedBytes(),
-          all.weight(),
+          all.scanned() == read.itemsMax() ? 0 : all.weight(),
           all.lastKey(),
           null,
           all.more());

@@ -20,6 +20,7 @@ import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.RangeRead;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
@@ -39,8 +40,10 @@ import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.AbstractList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -173,6 +176,73 @@ class PartitionCallsTest {
     for (int i = 0; i < ids.size(); i++) {
       assertEquals(ownBlockItem(ids.get(i)), itemOf(cold.get(i)));
     }
+  }
+
+  @Test
+  void aLeaderConfirmsOnlyItsOwnVersionAndOnlyWithoutAFence() {
+    var version = replica.current().version();
+    assertEquals(new StorageReply.Unchanged(), finish(scan(version, false)));
+    var otherDigest = new ReplicaVersion(version.index(), version.digest() + 1);
+    assertInstanceOf(StorageReply.Ranged.class, finish(scan(otherDigest, false)));
+
+    assertTrue(replica.current().reader().fence(Commands.row(Commands.TABLE, "hot"), 1));
+    assertInstanceOf(StorageReply.Ranged.class, finish(scan(version, false)));
+  }
+
+  @Test
+  void aFollowerReadsNoStepOfAPageAfterItsVersionHasChanged() {
+    var version = replica.current().version();
+    assertInstanceOf(StorageReply.Ranged.class, finish(scan(version, true)));
+    assertEquals(2, partition.readsServed());
+
+    var interrupted = scan(version, true);
+    pool.remove().run();
+    replica.apply(command(Commands.put("new", 1)));
+    var first = assertInstanceOf(StorageReply.Ranged.class, finish(interrupted)).page();
+    assertTrue(first.more());
+    assertEquals(3, partition.readsServed());
+    assertInstanceOf(StorageReply.Unavailable.class, finish(scan(version, true)));
+  }
+
+  /** The rows of an entry are visible before its apply has returned. */
+  @Test
+  void aReplicaHasNoVersionWhileItAppliesAnEntry() {
+    var seen = new ArrayList<ReplicaVersion>();
+    var commands =
+        new AbstractList<ByteBuffer>() {
+          @Override
+          public ByteBuffer get(int index) {
+            seen.add(replica.current().version());
+            return command(Commands.put("new", 1));
+          }
+
+          @Override
+          public int size() {
+            return 1;
+          }
+        };
+    var state = replica.current();
+    var before = state.version();
+    var next = new LogPosition(state.applied().term(), state.applied().index() + 1);
+    state.apply(next, ByteBuffer.wrap(state.stamp()), commands);
+    assertEquals(Collections.singletonList(null), seen);
+    assertEquals(before.index() + 1, state.version().index());
+  }
+
+  private StorageReply finish(CompletableFuture<StorageReply> reply) {
+    while (!reply.isDone()) {
+      pool.remove().run();
+    }
+    return reply.join();
+  }
+
+  private CompletableFuture<StorageReply> scan(ReplicaVersion version, boolean confirmed) {
+    int tableId = Commands.TABLE.tableId();
+    var read =
+        new RangeRead(
+            tableId, Keyspace.sliceRange(tableId), false, 1_000, 1 << 20, true, null, null, false);
+    var check = new StorageCall.VersionCheck(version, confirmed);
+    return partition.call(new StorageCall.Range(TestReplica.ID, read, check));
   }
 
   private CompletableFuture<StorageReply> scan(CallContext context) {

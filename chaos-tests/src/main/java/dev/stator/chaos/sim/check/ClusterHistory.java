@@ -358,6 +358,20 @@ public final class ClusterHistory {
     }
   }
 
+  /** Like {@link #read}, for a page, which has items without their versions. */
+  public void readItem(String who, Bytes key, @Nullable Bytes item, long floor) {
+    long version = item == null ? 0 : -1;
+    for (var held : rows.getOrDefault(key, new TreeMap<>()).values()) {
+      if (held.row != null && held.row.item().equals(item)) {
+        version = held.row.version();
+        if (held.until > floor) {
+          break;
+        }
+      }
+    }
+    read(who, key, version, floor);
+  }
+
   /** Checks that an eventually consistent read returned a version that has existed. */
   public void readEventually(String who, Bytes key, long version) {
     boolean known =

@@ -42,13 +42,16 @@ public enum Defect {
   RECORD_DOUBLED_AT_SPLIT,
   /** The router sends a consistent batch read as an eventually consistent one. */
   BATCH_READ_NOT_CONSISTENT,
+  /** The router reads a page from its own follower without the leader's confirmation. */
+  PAGE_NOT_CONFIRMED,
   /** The router takes an unknown outcome of a write for overload, and can throttle the write. */
   UNKNOWN_WRITE_THROTTLED;
 
   /** Returns a node's features, with the bug if it is planted in one of them. */
   public Features features(boolean chosenReplica) {
     return switch (this) {
-      case NONE, BATCH_READ_NOT_CONSISTENT, UNKNOWN_WRITE_THROTTLED -> Features.STANDARD;
+      case NONE, BATCH_READ_NOT_CONSISTENT, PAGE_NOT_CONFIRMED, UNKNOWN_WRITE_THROTTLED ->
+          Features.STANDARD;
       case CHILD_STARTS_EMPTY -> with(PlantedBug.CHILD_STARTS_EMPTY);
       case CHILD_RESURRECTED -> with(PlantedBug.CHILD_RESURRECTED);
       case ACKNOWLEDGED_DROPPED -> with(PlantedBug.ACKNOWLEDGED_WRITE_DROPPED);

@@ -10,7 +10,10 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.RangeRead;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.simulation.SimulatedScheduler;
@@ -29,6 +32,7 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A router's production {@link StorageClient}, streams and admission control, with short timeouts
@@ -49,6 +54,7 @@ import java.util.function.LongFunction;
 public final class SimulatedRouter {
   private static final long MAP_DELAY_NANOS_MAX = 1_000_000_000;
 
+  private static final String OWN_NODE = "n2";
   private static final int PREEMPTED_ONE_IN = 5;
   private static final ThreadLocal<RoutedWrite> WRITE_OF_THREAD = new ThreadLocal<>();
 
@@ -157,6 +163,28 @@ public final class SimulatedRouter {
   /** Starts a read. The future tells whether a partition has answered it. */
   public CompletableFuture<Boolean> read(int tableId, Bytes key, boolean strong) {
     return start(tableId, memory -> read(beginRead(tableId, key, strong), memory));
+  }
+
+  /** Starts a consistent Query of one row, which the follower beside the router may serve. */
+  public void readPage(int tableId, Bytes key) {
+    var _ = start(tableId, memory -> readPage(beginRead(tableId, key, true), memory));
+  }
+
+  private boolean readPage(Read read, RequestMemory memory) {
+    var next = Bytes.wrap(Arrays.copyOf(read.key.toArray(), read.key.length() + 1));
+    var query =
+        new RangeRead(
+            read.tableId, new KeyRange(read.key, next), false, 2, 1 << 20, true, null, null, false);
+    try {
+      var items = anyView().range(SimulatedTables.schema(read.tableId, 1), query, memory).items();
+      var item = items.isEmpty() ? null : items.getFirst();
+      world.cluster().readItem("the router's page", read.key, item, read.floor);
+      count("pages");
+      return true;
+    } catch (RequestException e) {
+      failed(e);
+      return false;
+    }
   }
 
   /** Starts reads that are grouped by partition, as those of BatchGetItem are. */
@@ -322,6 +350,12 @@ public final class SimulatedRouter {
     @Override
     public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
       var listener = writeOf(call).map(write -> write.sending(node, call.partitionId()));
+      if (call instanceof StorageCall.Range(_, _, var check) && check != null) {
+        count(check.confirmed() ? "local pages" : "version checks");
+        if (!check.confirmed() && world.defect() == Defect.PAGE_NOT_CONFIRMED) {
+          return CompletableFuture.completedFuture(new StorageReply.Unchanged());
+        }
+      }
       var reply = stream.call(call, context);
       if (world.defect() == Defect.UNKNOWN_WRITE_THROTTLED) {
         reply =
@@ -329,6 +363,15 @@ public final class SimulatedRouter {
                 each instanceof StorageReply.Unknown ? new StorageReply.Overloaded() : each);
       }
       return listener.map(reply::whenComplete).orElse(reply);
+    }
+
+    /** Calls to the router's own node use a stream too, so that they can be late or lost. */
+    @Override
+    public @Nullable ReplicaVersion followerVersion(long partitionId) {
+      var replica = Objects.requireNonNull(world.members().get(node)).replica(partitionId);
+      return replica != null && node.equals(OWN_NODE)
+          ? replica.partition().followerVersion()
+          : null;
     }
 
     @Override

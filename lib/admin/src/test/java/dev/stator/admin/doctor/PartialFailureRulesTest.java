@@ -214,10 +214,10 @@ class PartialFailureRulesTest {
 
   @Test
   void aDeadRouterIsReportedUntilItReturnsOrAnHourHasPassed() {
-    member1.record("a:1", 1, false);
+    member1.record("a:1", 1, false, true);
     passSeconds(11);
     assertStatus("WARNING router a:1: " + DEAD);
-    member2.record("a:1", 2, false);
+    member2.record("a:1", 2, false, true);
     assertStatus();
     passSeconds(3_600);
     assertStatus("WARNING router a:1: " + DEAD);
@@ -227,38 +227,38 @@ class PartialFailureRulesTest {
 
   @Test
   void aShutdownCountsIfOneMemberSawItAndHeartbeatsArriveLate() {
-    member1.record("a:1", 1, true);
+    member1.record("a:1", 1, true, true);
     passSeconds(1);
-    member1.record("a:1", 1, false);
-    member2.record("a:1", 1, false);
+    member1.record("a:1", 1, false, true);
+    member2.record("a:1", 1, false, true);
     passSeconds(11);
     assertStatus();
-    member1.record("a:1", 2, false);
+    member1.record("a:1", 2, false, true);
     passSeconds(11);
     assertStatus("WARNING router a:1: " + DEAD);
   }
 
   @Test
   void aNewRouterReplacesOneDeadRouterAndARestartedOneReplacesNone() {
-    member1.record("r1:1", 1, false);
-    member1.record("a:1", 2, false);
+    member1.record("r1:1", 1, false, true);
+    member1.record("a:1", 2, false, true);
     passSeconds(1);
-    member1.record("a:1", 2, false);
-    member1.record("b:1", 3, false);
+    member1.record("a:1", 2, false, true);
+    member1.record("b:1", 3, false, true);
     passSeconds(1);
-    member1.record("b:1", 3, false);
+    member1.record("b:1", 3, false, true);
     passSeconds(11);
-    member2.record("r1:1", 4, false);
+    member2.record("r1:1", 4, false, true);
     assertStatus("WARNING router b:1, router a:1: " + DEAD);
-    member1.record("r2:1", 5, false);
+    member1.record("r2:1", 5, false, true);
     assertStatus("WARNING router a:1: " + DEAD);
-    member1.record("r3:1", 6, false);
+    member1.record("r3:1", 6, false, true);
     assertStatus();
   }
 
   @Test
   void aRouterThatIsAttachedToAHungMemberIsUnknown() {
-    member1.record("a:1", 1, false);
+    member1.record("a:1", 1, false, true);
     server("c3").answer = DiagnosticsClient.Unreachable.TIMED_OUT;
     assertStatus("FAILURE c3", "WARNING router a:1: The router's state is unknown");
   }

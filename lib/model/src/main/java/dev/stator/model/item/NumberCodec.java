@@ -216,6 +216,42 @@ public final class NumberCodec {
    * {@link #TEXT_CHARS_MAX} bytes must be free, and returns the position after it.
    */
   public static int writeText(byte[] array, int offset, int length, byte[] out, int at) {
+    if (array[offset] == POSITIVE) {
+      int whole = (array[offset + 1] & 0xff) - EXPONENT_BIAS;
+      if (whole >= 0 && whole <= length - 3) {
+        return writePlainText(array, offset + 2, whole, out, at);
+      }
+    }
+    return writeAnyText(array, offset, length, out, at);
+  }
+
+  /**
+   * Writes a positive number whose digits are all stored, as those of prices and counts usually
+   * are. The loop ends at the terminator, because a counted one would be unrolled.
+   *
+   * @param whole the number of pairs before the point
+   */
+  private static int writePlainText(byte[] array, int firstPair, int whole, byte[] out, int at) {
+    int from = firstPair;
+    int point = firstPair + whole;
+    int to = at;
+    if (whole == 0) {
+      out[to++] = '0';
+    } else if (array[from] <= 10) {
+      out[to++] = (byte) ('0' + array[from++] - 1);
+    }
+    for (int stored = array[from]; stored != 0; stored = array[++from]) {
+      if (from == point) {
+        out[to++] = '.';
+      }
+      int tens = (stored - 1) * 103 >> 10; // divides 0 to 99 by 10
+      out[to++] = (byte) ('0' + tens);
+      out[to++] = (byte) ('0' + stored - 1 - 10 * tens);
+    }
+    return from > point && out[to - 1] == '0' ? to - 1 : to;
+  }
+
+  private static int writeAnyText(byte[] array, int offset, int length, byte[] out, int at) {
     int position = at;
     if (array[offset] == ZERO) {
       out[position++] = '0';

@@ -46,6 +46,14 @@ public final class PageWeight {
   }
 
   /**
+   * Returns at least {@link #of}, without reading the item. An encoded byte weighs at most 2, as a
+   * boolean in a list does. Further copies of the longest sort key add a third of that.
+   */
+  public static long upperBound(Bytes item) {
+    return 3L * item.length() + ITEM_OVERHEAD + SEGMENT_OVERHEAD;
+  }
+
+  /**
    * Adds the stored sizes of values, and returns the position after them. It runs for every scanned
    * value, so it keeps the position in a local variable instead of an {@link ItemReader}.
    */

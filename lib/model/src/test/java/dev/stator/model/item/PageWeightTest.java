@@ -51,6 +51,21 @@ class PageWeightTest {
       var item = Trees.encode(new RandomTrees(random).item(4), random);
       int size = Items.size(item);
       assertTrue(PageWeight.of(item, size, null) >= size);
+      assertTrue(PageWeight.of(item, size, null) <= PageWeight.upperBound(item));
+    }
+  }
+
+  @Test
+  void theUpperBoundCoversTheHeaviestItems() {
+    for (int values : new int[] {0, 1_100, 200_000}) {
+      var writer = new ItemWriter().beginItem().name("b").string("k".repeat(1024));
+      writer.name("l").beginList();
+      for (int i = 0; i < values; i++) {
+        writer.bool(true);
+      }
+      var item = writer.endList().endItem().take();
+      int weight = PageWeight.of(item, Items.size(item), Bytes.utf8("b"));
+      assertTrue(weight <= PageWeight.upperBound(item), values + " values weigh " + weight);
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.stator.replication.simulation;
 
-import dev.stator.replication.lease.LeaseExtension;
-import java.util.function.Consumer;
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -11,6 +9,7 @@ import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.VoterReplacement;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.Replica;
 import dev.stator.runtime.clock.Moment;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -282,7 +282,10 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
 
   @Override
   public void extendLease(LeaseExtension asked, Consumer<Boolean> granted) {
-    if (leads() && asked.term() == term() && !log.voters().joint() && log.votersIndex() <= committed) {
+    if (leads()
+        && asked.term() == term()
+        && !log.voters().joint()
+        && log.votersIndex() <= committed) {
       extension = new SimulatedExtension(this, asked, granted, world.options().variant());
     } else {
       granted.accept(false);

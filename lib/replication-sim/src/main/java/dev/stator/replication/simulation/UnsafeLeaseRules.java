@@ -1,8 +1,8 @@
 package dev.stator.replication.simulation;
 
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.Lease;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.runtime.clock.Moment;
@@ -17,7 +17,8 @@ final class UnsafeLeaseRules {
   static SimulatedLeaseRule create(LeaseVariant variant, ReplicaContext context) {
     return switch (variant) {
       // These bugs are not in the rule; see SimulatedLog.receive and SimulatedExtension.
-      case SAFE, ARRIVAL_BY_INDEX, EXTENSION_BY_MAJORITY, EXTENSION_IN_ANY_TERM -> new SimulatedLeaseRule(context);
+      case SAFE, ARRIVAL_BY_INDEX, EXTENSION_BY_MAJORITY, EXTENSION_IN_ANY_TERM ->
+          new SimulatedLeaseRule(context);
       case NO_CHECK_BEFORE -> noCheckBefore(context);
       case NO_CHECK_AFTER -> noCheckAfter(context);
       case NO_SAME_TERM -> noSameTerm(context);

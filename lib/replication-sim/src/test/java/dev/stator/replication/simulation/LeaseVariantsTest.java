@@ -5,23 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.replication.VoterReplacement;
-import java.util.ArrayList;
-import java.util.stream.LongStream;
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.VoterReplacement;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,7 +190,8 @@ class LeaseVariantsTest {
       var state = new ListState(disk, states);
       states.put(node, state);
       try {
-        ReplicatedLog<String> log = world.start(node).open(groupId, node.equals("n4") ? List.of() : peers, state);
+        ReplicatedLog<String> log =
+            world.start(node).open(groupId, node.equals("n4") ? List.of() : peers, state);
         logs.put(node, log);
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);

@@ -2,13 +2,12 @@ package dev.stator.replication.simulation;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
-import dev.stator.replication.VoterReplacement;
-import java.util.stream.Stream;
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.VoterReplacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -106,8 +106,9 @@ import org.jspecify.annotations.Nullable;
  * then.
  *
  * <p>This class has no thread or clock. The owner serialises calls that change it ({@link #send},
- * {@link #opened}, {@link #applied}, {@link #release}, {@link #installed}, {@link #closed} and those of extensions); checks
- * may run on any thread. Only tests subclass it, to show that each part is needed.
+ * {@link #opened}, {@link #applied}, {@link #release}, {@link #installed}, {@link #closed} and
+ * those of extensions); checks may run on any thread. Only tests subclass it, to show that each
+ * part is needed.
  */
 public class LeaseRule {
   private static final int SENT_MAX = 64;

@@ -1,7 +1,6 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.lease.LeaseExtension;
-import dev.stator.replication.ratis.leader.ExtensionSender;
 import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.ExtensionBatch.Item;
 import java.io.IOException;
@@ -22,12 +21,12 @@ final class LeaseExtensions {
   /** On the leader: returns whether every other voter has granted the extension. */
   static CompletableFuture<Boolean> ask(RaftServer.Division division, LeaseExtension extension) {
     var configuration = division.getRaftConf();
-    if (division.getInfo().getCurrentTerm() != extension.term()
+    if (!isInTerm(division, extension)
         || !configuration.getPreviousPeers().isEmpty()
         || configuration.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex()) {
       return CompletableFuture.completedFuture(false);
     }
-    ExtensionSender sender = ((PeerCalls) division.getRaftServer().getServerRpc()).extensions();
+    var sender = ((PeerCalls) division.getRaftServer().getServerRpc()).extensions();
     var item = new Item(division.getMemberId().getGroupId().getUuid(), extension);
     var all = CompletableFuture.completedFuture(true);
     for (var voter : configuration.getCurrentPeers()) {
@@ -51,17 +50,20 @@ final class LeaseExtensions {
     return granted;
   }
 
+  /** A replica that has stopped, or whose history conflicts with another, counts as in no term. */
+  private static boolean isInTerm(RaftServer.Division division, LeaseExtension extension) {
+    var own = RatisStateMachine.of(division);
+    return own.runs()
+        && !own.storage().history().isSuspended()
+        && division.getInfo().getCurrentTerm() == extension.term();
+  }
+
   private static boolean grant(RaftServer server, RaftPeerId leader, Item item) {
     try {
       var division = server.getDivision(RaftGroupId.valueOf(item.group()));
       var own = RatisStateMachine.of(division);
-      if (!own.runs()) {
-        return false;
-      }
       own.log().peers().admit(leader);
-      return !own.storage().history().isSuspended()
-          && division.getInfo().getCurrentTerm() == item.extension().term()
-          && own.grantLease(item.extension());
+      return isInTerm(division, item.extension()) && own.grantLease(item.extension());
     } catch (IOException notOpenOrNotAdmitted) {
       return false;
     }

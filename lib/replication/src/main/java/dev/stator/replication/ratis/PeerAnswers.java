@@ -1,10 +1,10 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.history.History;
 import dev.stator.replication.ratis.history.HistoryGuard;
 import dev.stator.replication.ratis.history.HistoryMessages;
+import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.ProgressReport;

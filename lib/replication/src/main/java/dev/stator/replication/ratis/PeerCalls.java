@@ -1,15 +1,13 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.ratis.message.ExtensionBatch;
-import dev.stator.replication.ratis.leader.ExtensionSender;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
+import dev.stator.replication.ratis.leader.ExtensionSender;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
 import dev.stator.replication.ratis.message.AppendRequest;
+import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.ratis.message.LogReport;
@@ -32,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -55,9 +55,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends Raft's four calls as Ratis messages, batches of heartbeats and lease extensions, and requests for a {@link
- * LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers} handles them. Ratis's
- * client and admin APIs are not exposed.
+ * Sends Raft's four calls as Ratis messages, batches of heartbeats and lease extensions, and
+ * requests for a {@link LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers}
+ * handles them. Ratis's client and admin APIs are not exposed.
  */
 final class PeerCalls implements RaftServerRpc {
 

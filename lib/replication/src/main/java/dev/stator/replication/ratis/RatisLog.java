@@ -1,8 +1,7 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.lease.LeaseExtension;
-import java.util.function.Consumer;
 import dev.stator.replication.LogPosition;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.leader.FollowerAcks;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;

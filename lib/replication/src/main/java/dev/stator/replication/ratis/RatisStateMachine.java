@@ -1,9 +1,9 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.history.DirectoryState;

@@ -1,6 +1,5 @@
 package dev.stator.replication.replica;
 
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
@@ -10,6 +9,7 @@ import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.lease.Lease;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.observe.EntryTimes;

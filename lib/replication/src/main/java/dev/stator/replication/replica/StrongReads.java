@@ -1,6 +1,5 @@
 package dev.stator.replication.replica;
 
-import java.util.function.BooleanSupplier;
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseRule;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,12 @@ final class StrongReads {
 
   private record Found<T>(T value) {}
 
-  StrongReads(LeaseRule rule, EntryLog log, ReplicaContext context, GroupCommit<?> commit, BooleanSupplier mayExtend) {
+  StrongReads(
+      LeaseRule rule,
+      EntryLog log,
+      ReplicaContext context,
+      GroupCommit<?> commit,
+      BooleanSupplier mayExtend) {
     this.rule = rule;
     this.log = log;
     this.context = context;
@@ -150,7 +155,8 @@ final class StrongReads {
     return context.clock().get().monotonic();
   }
 
-  private CompletableFuture<Boolean> awaitRenewal(DeferredRead<?> read, long arrived, long deadline) {
+  private CompletableFuture<Boolean> awaitRenewal(
+      DeferredRead<?> read, long arrived, long deadline) {
     boolean quorum = context.times().quorumReads();
     var woken = new CompletableFuture<Boolean>();
     synchronized (lock) {

@@ -15,7 +15,14 @@ public final class KnownRouters {
   private static final Duration RETENTION = Duration.ofHours(1);
   private static final int ROUTERS_MAX = 10_000;
 
-  private record Heartbeats(long instance, long firstNanos, long lastNanos, boolean stopped) {}
+  /** A router that has missed two heartbeats is not taken to be ready. */
+  private static final Duration READY_SILENCE_MAX = Duration.ofSeconds(5);
+
+  /** A router that died longer ago may have been replaced under another address. */
+  private static final Duration EXPECTED_SILENCE_MAX = Duration.ofMinutes(5);
+
+  private record Heartbeats(
+      long instance, long firstNanos, long lastNanos, boolean stopped, boolean ready) {}
 
   private final LongSupplier nanoTime;
 
@@ -26,17 +33,34 @@ public final class KnownRouters {
     this.nanoTime = nanoTime;
   }
 
-  public synchronized void record(String address, long instance, boolean stopping) {
+  public synchronized void record(String address, long instance, boolean stopping, boolean ready) {
     long now = nanoTime.getAsLong();
     var earlier = routers.get(address);
     boolean stopped =
         stopping || (earlier != null && earlier.instance() == instance && earlier.stopped());
     routers.putLast(
         address,
-        new Heartbeats(instance, earlier == null ? now : earlier.firstNanos(), now, stopped));
+        new Heartbeats(
+            instance, earlier == null ? now : earlier.firstNanos(), now, stopped, ready));
     if (routers.size() > ROUTERS_MAX) {
       routers.pollFirstEntry();
     }
+  }
+
+  /** Whether more than half of the other routers that should be running are ready. */
+  public synchronized boolean areMostOthersReady(String address) {
+    long now = nanoTime.getAsLong();
+    int lead = 0;
+    for (var router : routers.entrySet()) {
+      var each = router.getValue();
+      long silentNanos = now - each.lastNanos();
+      if (!router.getKey().equals(address)
+          && !each.stopped()
+          && silentNanos < EXPECTED_SILENCE_MAX.toNanos()) {
+        lead += each.ready() && silentNanos < READY_SILENCE_MAX.toNanos() ? 1 : -1;
+      }
+    }
+    return lead > 0;
   }
 
   public synchronized List<KnownRouter> list() {

@@ -2,6 +2,7 @@ package dev.stator.rpc.diagnostics;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
+import dev.stator.proto.wire.RouterHeartbeatReply;
 import dev.stator.proto.wire.RouterHeartbeatRequest;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
@@ -12,12 +13,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells every control plane member that this router runs, and when it shuts down cleanly. */
+/**
+ * Tells every control plane member that this router runs, whether it is ready, and when it shuts
+ * down cleanly.
+ */
 public final class RouterHeartbeats implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouterHeartbeats.class);
   private static final int CLUSTER_VERSION_MIN = 4;
@@ -31,12 +36,17 @@ public final class RouterHeartbeats implements AutoCloseable {
   private final Function<String, Channel> channels;
   private final Supplier<ClusterImage> map;
   private final BackgroundLoop loop = new BackgroundLoop("router-heartbeat", this::runRound);
+  private final BooleanSupplier ready;
+  private volatile boolean asked;
+  private volatile boolean othersReady;
 
   public RouterHeartbeats(
       String apiAddress,
       Supplier<List<String>> members,
       Function<String, Channel> channels,
-      Supplier<ClusterImage> map) {
+      Supplier<ClusterImage> map,
+      BooleanSupplier ready) {
+    this.ready = ready;
     this.heartbeat =
         RouterHeartbeatRequest.newBuilder()
             .setApiAddress(apiAddress)
@@ -52,7 +62,18 @@ public final class RouterHeartbeats implements AutoCloseable {
   }
 
   private Duration runRound() {
-    return sendToAll(heartbeat) ? INTERVAL : INTERVAL.dividedBy(10);
+    var request = heartbeat.toBuilder().setReady(ready.getAsBoolean()).build();
+    return sendToAll(request) ? INTERVAL : INTERVAL.dividedBy(10);
+  }
+
+  /** Whether the members have answered the first heartbeat, or have failed to. */
+  public boolean hasAsked() {
+    return asked;
+  }
+
+  /** While this router is not ready: whether a member has last said that most others are. */
+  public boolean areOthersReady() {
+    return othersReady;
   }
 
   /** Returns false while the cluster is not known to support heartbeats. */
@@ -60,27 +81,33 @@ public final class RouterHeartbeats implements AutoCloseable {
     if (map.get().clusterVersion() < CLUSTER_VERSION_MIN) {
       return false;
     }
-    var calls = new LinkedHashMap<String, Future<?>>();
+    var calls = new LinkedHashMap<String, Future<RouterHeartbeatReply>>();
     members.get().forEach(member -> calls.put(member, send(member, request)));
-    calls.forEach(RouterHeartbeats::await);
+    boolean anySaysReady = false;
+    for (var call : calls.entrySet()) {
+      anySaysReady |= await(call.getKey(), call.getValue()).getOthersReady();
+    }
+    othersReady = anySaysReady;
+    asked = true;
     return true;
   }
 
-  private Future<?> send(String member, RouterHeartbeatRequest request) {
+  private Future<RouterHeartbeatReply> send(String member, RouterHeartbeatRequest request) {
     return DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
         .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .routerHeartbeat(request);
   }
 
-  private static void await(String member, Future<?> call) {
+  private static RouterHeartbeatReply await(String member, Future<RouterHeartbeatReply> call) {
     try {
-      call.get();
+      return call.get();
     } catch (ExecutionException e) {
       LOG.debug("The heartbeat to {} failed: {}", member, e.getMessage());
     } catch (InterruptedException e) {
       call.cancel(true);
       Thread.currentThread().interrupt();
     }
+    return RouterHeartbeatReply.getDefaultInstance();
   }
 
   @Override

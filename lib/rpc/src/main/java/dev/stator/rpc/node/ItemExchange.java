@@ -1,8 +1,10 @@
 package dev.stator.rpc.node;
 
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data path to one storage node: a gRPC stream, or a method call when the node lives in this
@@ -18,6 +20,14 @@ public interface ItemExchange {
   /** Like {@link #call(StorageCall)}, for a caller that has a deadline or can cancel. */
   default CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return call(call);
+  }
+
+  /**
+   * Returns the version of the node's replica, or null unless the node lives in this process and
+   * the replica is a follower that can read pages. Never blocks.
+   */
+  default @Nullable ReplicaVersion followerVersion(long partitionId) {
+    return null;
   }
 
   /** Whether the node lives in this process, so that the caller can use {@link NodeTimer}. */

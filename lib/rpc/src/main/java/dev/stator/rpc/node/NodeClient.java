@@ -32,6 +32,7 @@ import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.RemoveReplicaRequest;
 import dev.stator.proto.wire.SeedReplicaRequest;
+import dev.stator.proto.wire.ShipIndexRowsReply;
 import dev.stator.proto.wire.SplitPartitionRequest;
 import dev.stator.proto.wire.StopReplicaRequest;
 import dev.stator.proto.wire.TransferLeadershipRequest;
@@ -41,10 +42,12 @@ import dev.stator.runtime.grpc.StatusText;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,22 +146,43 @@ public final class NodeClient {
     return order(node -> node.transferLeadership(request));
   }
 
-  /** Proposes rows of global indexes to a partition's log; done means applied. */
-  public Shipment shipIndexRows(long partitionId, Bytes command) {
-    var request =
-        ProposeCommandRequest.newBuilder()
-            .setPartitionId(partitionId)
-            .setCommand(WireBytes.out(command))
-            .build();
+  /** A command with rows of global indexes, and the partition that should apply it. */
+  public record IndexCommand(long partitionId, Bytes bytes) {}
+
+  /**
+   * Proposes commands to the node's partitions, and returns a result for each; done means applied.
+   * Several commands need cluster version 5. The node then does not wait long for a slow partition,
+   * and reports it as working.
+   */
+  public List<Shipment> shipIndexRows(List<IndexCommand> commands) {
+    var request = encode(commands.getFirst());
+    commands.stream().skip(1).forEach(command -> request.addMore(encode(command)));
+    String failure;
     try {
-      var reply = withDeadline().shipIndexRows(request);
-      return new Shipment(
-          NodeCodec.decode(reply.getOrder()),
-          reply.getElsewhereList().stream().map(ClusterCodec::decode).toList(),
-          reply.getThrottlesList().stream().map(HeatCodec::decode).toList());
+      var reply = withDeadline().shipIndexRows(request.build());
+      if (reply.getMoreCount() == request.getMoreCount()) {
+        return Stream.concat(Stream.of(reply), reply.getMoreList().stream())
+            .map(NodeClient::decode)
+            .toList();
+      }
+      failure = "the node accepts only one command in a call";
     } catch (StatusRuntimeException e) {
-      return new Shipment(new OrderResult.Unreachable(StatusText.of(e.getStatus())));
+      failure = StatusText.of(e.getStatus());
     }
+    return Collections.nCopies(commands.size(), new Shipment(new OrderResult.Unreachable(failure)));
+  }
+
+  private static ProposeCommandRequest.Builder encode(IndexCommand command) {
+    return ProposeCommandRequest.newBuilder()
+        .setPartitionId(command.partitionId())
+        .setCommand(WireBytes.out(command.bytes()));
+  }
+
+  private static Shipment decode(ShipIndexRowsReply reply) {
+    return new Shipment(
+        NodeCodec.decode(reply.getOrder()),
+        reply.getElsewhereList().stream().map(ClusterCodec::decode).toList(),
+        reply.getThrottlesList().stream().map(HeatCodec::decode).toList());
   }
 
   /**

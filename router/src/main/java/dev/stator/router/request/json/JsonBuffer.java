@@ -1,5 +1,6 @@
 package dev.stator.router.request.json;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.item.NumberCodec;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +24,7 @@ final class JsonBuffer {
   /** A multiple of three, so that only the last slice is padded. */
   private static final int BASE64_SLICE_BYTES = 3 * 1024;
 
-  private static final VarHandle WORD =
+  static final VarHandle WORD =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long EACH_BYTE = 0x0101010101010101L;
 
@@ -88,6 +89,18 @@ final class JsonBuffer {
     return at + text.length;
   }
 
+  /** Writes an item with the fast path, or returns false and writes nothing. */
+  boolean plainItem(Bytes item, PlainItemWriter writer) {
+    if (item.length() > PlainItemWriter.ITEM_BYTES_MAX
+        || PlainItemWriter.spaceFor(item) > buffer.length) {
+      return false;
+    }
+    reserve(PlainItemWriter.spaceFor(item));
+    int end = writer.write(item, buffer, length);
+    length = Math.max(length, end);
+    return end >= 0;
+  }
+
   /** Removes the byte that was written last. The sink never has it yet. */
   void removeLast() {
     length--;
@@ -138,12 +151,20 @@ final class JsonBuffer {
 
   /** Returns how many bytes at the start of a word need no escape. */
   private static int plainBytes(long word) {
+    return Long.numberOfTrailingZeros(specialBytes(word) & (EACH_BYTE << 7)) >>> 3;
+  }
+
+  static boolean hasSpecialByte(long specialBytes) {
+    return (specialBytes & (EACH_BYTE << 7)) != 0;
+  }
+
+  /** Sets the high bit of the first byte that needs an escape, and of no earlier byte. */
+  static long specialBytes(long word) {
     // XOR with 2 turns a quote into 0x20, next to the control characters. Each subtraction sets the
     // high bit of a smaller byte. Its borrow affects only later bytes.
     long controlOrQuote = (word ^ (2 * EACH_BYTE)) - 0x21 * EACH_BYTE;
     long backslash = (word ^ ('\\' * EACH_BYTE)) - EACH_BYTE;
-    return Long.numberOfTrailingZeros((controlOrQuote | backslash) & ~word & (EACH_BYTE << 7))
-        >>> 3;
+    return (controlOrQuote | backslash) & ~word;
   }
 
   private void escaped(byte[] utf8, int offset, int count) {

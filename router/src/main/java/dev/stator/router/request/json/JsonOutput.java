@@ -103,10 +103,13 @@ public final class JsonOutput {
   /** Writes the text in small pieces. Every call produces the same pieces. */
   public void writeTo(OutputStream sink) {
     var pieces = new JsonBuffer(pieceBytes(), sink);
+    var plain = new PlainItemWriter();
     int from = 0;
     for (var each : deferred) {
       pieces.raw(out.array(), from, each.position - from);
-      ItemJsonWriter.item(each.item, pieces);
+      if (!pieces.plainItem(each.item, plain)) {
+        ItemJsonWriter.item(each.item, pieces);
+      }
       from = each.position;
     }
     pieces.raw(out.array(), from, out.length() - from);

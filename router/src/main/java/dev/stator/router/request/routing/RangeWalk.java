@@ -44,10 +44,23 @@ final class RangeWalk {
   }
 
   private RangePage ask(RangeRead read, RetryLoop.Purpose purpose) {
+    var local =
+        leader ? LocalPage.find(client, firstOf(client.locations.image(), read), read) : null;
+    return ask(read, purpose, local);
+  }
+
+  private RangePage ask(RangeRead read, RetryLoop.Purpose purpose, @Nullable LocalPage local) {
     var attempts =
         new RetryLoop(client, image -> firstOf(image, read), false, deadlineNanos, memory)
             .withPurpose(purpose);
-    var reply = attempts.run(partitionId -> new StorageCall.Range(partitionId, read), leader);
+    var reply =
+        attempts.run(
+            id -> local == null ? new StorageCall.Range(id, read) : local.leaderCall(id, read),
+            leader);
+    if (local != null && reply instanceof StorageReply.Unchanged) {
+      var page = local.read(client, read, deadlineNanos, memory);
+      return page != null ? page : ask(read, purpose, null);
+    }
     if (reply instanceof StorageReply.Ranged(var page)) {
       return page;
     }

@@ -5,10 +5,11 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.util.Locale;
 
-/** How often a router's knowledge of the partitions was out of date, and how it was renewed. */
+/** Counts a router's outdated locations of partitions, their updates, and its local pages. */
 public final class RoutingMetrics {
   private final Counter moved;
   private final Counter refreshes;
+  private final Counter localPages;
 
   public RoutingMetrics(CollectorRegistry registry) {
     moved =
@@ -21,6 +22,15 @@ public final class RoutingMetrics {
                 "stator_router_refreshes", "Updates of the partition location cache, by source")
             .labelNames("source")
             .register(registry);
+    localPages =
+        Counter.build(
+                "stator_router_local_pages",
+                "Strongly consistent pages that a follower in the router's process has read")
+            .register(registry);
+  }
+
+  void localPage() {
+    localPages.inc();
   }
 
   void moved() {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -83,6 +84,10 @@ public final class StorageClient implements AutoCloseable {
   final RequestTimeouts timeouts;
   final RetryBudget budget;
   final RoutingMetrics metrics;
+
+  /** Until then, no {@link LocalPage} is used. */
+  final AtomicLong localPagesFromNanos;
+
   final @Nullable Function<StorageReply.Throttled, RequestException> capacityErrors;
   private final boolean eventualReadsFromLeader;
   private final boolean readsFromLeaders;
@@ -116,6 +121,7 @@ public final class StorageClient implements AutoCloseable {
     this.budget = new RetryBudget(limits, scheduler);
     this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS, scheduler);
     this.pendingGsiWrites = new PendingGsiWrites(scheduler);
+    this.localPagesFromNanos = new AtomicLong(scheduler.nanoTime());
     this.capacityErrors = null;
   }
 
@@ -136,6 +142,7 @@ public final class StorageClient implements AutoCloseable {
     this.searchReplicas = shared.searchReplicas;
     this.clocks = shared.clocks;
     this.budget = shared.budget;
+    this.localPagesFromNanos = shared.localPagesFromNanos;
     this.timeouts = shared.timeouts;
     this.pendingGsiWrites = shared.pendingGsiWrites;
     this.capacityErrors = capacityErrors;

@@ -2,6 +2,7 @@ package dev.stator.router.request.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.item.ItemWriter;
@@ -25,6 +26,38 @@ class ItemJsonWriterTest {
 
   private final Random random = new Random(Seeds.get());
   private final ItemWriter writer = new ItemWriter();
+
+  private final PlainItemWriter plainWriter = new PlainItemWriter();
+  private boolean wasPlain;
+
+  @Test
+  void theFastPathTakesItemsWithoutSetsBinariesOrEscapes() {
+    writer.beginItem().name("name").string("é text of several words").name("l").beginList();
+    writer.number("-0.5").bool(true).bool(false).nothing().string("").beginMap().endMap();
+    writer.beginList().endList().endList().name("m").beginMap().name("b").bool(false).endMap();
+    check(
+        """
+        {"name":{"S":"é text of several words"},"l":{"L":[{"N":"-0.5"},{"BOOL":true},\
+        {"BOOL":false},{"NULL":true},{"S":""},{"M":{}},{"L":[]}]},"m":{"M":{"b":{"BOOL":false}}}}\
+        """);
+    assertTrue(wasPlain);
+  }
+
+  @Test
+  void theValuesThatGrowMostFitTheSpaceOfTheFastPath() {
+    for (int zeros : new int[] {-1, 47, 125}) {
+      String number = "1" + "0".repeat(Math.max(0, zeros));
+      writer.beginItem().name("a").beginList();
+      var json = new StringJoiner(",", "{\"a\":{\"L\":[", "]}}");
+      for (int i = 0; i < 400; i++) {
+        var _ = zeros < 0 ? writer.bool(false) : writer.number(number);
+        json.add(zeros < 0 ? "{\"BOOL\":false}" : "{\"N\":\"" + number + "\"}");
+      }
+      writer.endList();
+      check(json.toString());
+      assertEquals(zeros < 125, wasPlain);
+    }
+  }
 
   @Test
   void everyCharacterAtEveryPositionOfAWord() {
@@ -98,6 +131,12 @@ class ItemJsonWriterTest {
     pieces.flush();
     assertEquals(expected, sink.toString(StandardCharsets.UTF_8));
     assertEquals(capacity, pieces.array().length);
+
+    var plain = new JsonBuffer(PlainItemWriter.spaceFor(item), null);
+    wasPlain = plain.plainItem(item, plainWriter);
+    assertEquals(
+        wasPlain ? expected : "",
+        new String(plain.array(), 0, plain.length(), StandardCharsets.UTF_8));
   }
 
   private String entries(int depth) {

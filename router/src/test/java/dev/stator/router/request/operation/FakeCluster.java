@@ -166,7 +166,7 @@ public final class FakeCluster implements ItemExchange, ItemExchanges, TableChan
         yield new StorageReply.Found(item, item == null ? 0 : Items.size(item), version);
       }
       case StorageCall.GetMany get -> getMany(get, held);
-      case StorageCall.Range(_, var read) ->
+      case StorageCall.Range(_, var read, _) ->
           new StorageReply.Ranged(FakeRanges.page(schema(read.tableId()), read, held, rows));
       case StorageCall.Count(_, var id, _) -> count(id, held);
       case StorageCall.AwaitShipped _ -> new StorageReply.Shipped();

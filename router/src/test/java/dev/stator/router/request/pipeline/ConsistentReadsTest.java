@@ -56,7 +56,7 @@ class ConsistentReadsTest {
     return switch (call) {
       case StorageCall.Get get -> get.consistent();
       case StorageCall.GetMany get -> get.consistent();
-      case StorageCall.Range(_, var read) -> read.consistent();
+      case StorageCall.Range(_, var read, _) -> read.consistent();
       default -> throw new AssertionError("Not a read of items: " + call);
     };
   }

@@ -108,7 +108,7 @@ class RangeWalkTest {
   // ------------------------------------------------------------------------------------------------ the node
 
   private StorageReply answer(StorageCall call) {
-    if (!(call instanceof StorageCall.Range(_, var read))) {
+    if (!(call instanceof StorageCall.Range(_, var read, _))) {
       throw new AssertionError(call);
     }
     switch (random.nextInt(12)) {

@@ -3,6 +3,7 @@ package dev.stator.router.request.routing;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ExchangeFailedException;
@@ -25,6 +26,7 @@ final class ScriptedNodes implements ItemExchanges {
   final Set<String> relayed = ConcurrentHashMap.newKeySet();
   final List<StorageCall> calls = new CopyOnWriteArrayList<>();
   final List<CallContext> contexts = new CopyOnWriteArrayList<>();
+  final Map<String, ReplicaVersion> followerVersions = new ConcurrentHashMap<>();
   private final Map<String, Function<StorageCall, CompletableFuture<StorageReply>>> behaviour =
       new ConcurrentHashMap<>();
 
@@ -69,6 +71,11 @@ final class ScriptedNodes implements ItemExchanges {
     return answer == null
         ? null
         : new ItemExchange() {
+          @Override
+          public @Nullable ReplicaVersion followerVersion(long partitionId) {
+            return followerVersions.get(nodeId);
+          }
+
           @Override
           public CompletableFuture<StorageReply> call(StorageCall call) {
             return call(call, CallContext.NONE);

@@ -163,7 +163,7 @@ public final class ShiftingPartitions {
               .filter(partition -> partition.partitionId() == changes.partitionId())
               .findFirst()
               .orElseThrow();
-      case StorageCall.Range(_, var read) -> {
+      case StorageCall.Range(_, var read, _) -> {
         var end = read.range().end();
         if (!read.backwards()) {
           yield held.floorEntry(read.range().start()).getValue();

@@ -7,44 +7,39 @@ import dev.stator.model.heat.IndexThrottle;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.map.PartitionLocationCache;
 import dev.stator.rpc.node.LeaderSearch;
-import dev.stator.rpc.node.NodeClient;
+import dev.stator.rpc.node.NodeClient.IndexCommand;
 import dev.stator.rpc.node.NodeClient.Shipment;
-import io.grpc.Channel;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends commands to the leaders of the partitions that hold global index rows. */
 final class GsiLeaderTransport implements GsiTransport {
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
-
   private final String nodeId;
   private final PartitionLocationCache locations;
   private final BiFunction<Long, Bytes, Shipment> local;
-  private final Function<String, Channel> channels;
-
+  private final BiFunction<String, IndexCommand, Shipment> remote;
   private final BiConsumer<Long, IndexThrottle> onThrottle;
   private final Map<Long, String> leaders = new ConcurrentHashMap<>();
 
   /**
    * @param local proposes to a replica on this node
+   * @param remote proposes to a replica on the node with an address
    * @param onThrottle receives a target's partition ID and an index that is over its limit there
    */
   GsiLeaderTransport(
       String nodeId,
       Supplier<ClusterImage> map,
       BiFunction<Long, Bytes, Shipment> local,
-      Function<String, Channel> channels,
+      BiFunction<String, IndexCommand, Shipment> remote,
       BiConsumer<Long, IndexThrottle> onThrottle) {
     this.onThrottle = onThrottle;
     this.nodeId = nodeId;
     this.locations = new PartitionLocationCache(map, source -> {});
     this.local = local;
-    this.channels = channels;
+    this.remote = remote;
   }
 
   @Override
@@ -83,7 +78,6 @@ final class GsiLeaderTransport implements GsiTransport {
     var record = locations.image().nodes().get(node);
     return record == null
         ? new Shipment(new OrderResult.Unreachable("node " + node + " is not known"))
-        : new NodeClient(channels.apply(record.serviceAddress()), REPLY_TIMEOUT)
-            .shipIndexRows(partitionId, command);
+        : remote.apply(record.serviceAddress(), new IndexCommand(partitionId, command));
   }
 }

@@ -1,10 +1,11 @@
 package dev.stator.storage.gsi.propagation;
 
-import dev.stator.model.Bytes;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Backfill;
+import dev.stator.rpc.node.NodeClient.IndexCommand;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.concurrent.Scheduler;
@@ -25,14 +26,18 @@ import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.table.TableRows;
+import io.grpc.Channel;
 import io.prometheus.client.Histogram;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +51,13 @@ public final class GsiScheduler implements FeatureService {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
+  /** A slow partition delays the others of its call once, by this long. */
+  private static final Duration SHARED_CALL_TIMEOUT = Duration.ofMillis(500);
+
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+  private static final String UNKNOWN_OUTCOME = "It is not known whether the rows were applied";
+
+  private final Function<String, Channel> channels;
   private final Replicas replicas;
   private final BackgroundPacer pacer;
   private final IndexLoad indexLoad;
@@ -67,6 +79,7 @@ public final class GsiScheduler implements FeatureService {
     this.limits = limits;
     this.scheduler = node.scheduler();
     this.loop = new BackgroundLoop(scheduler, "gsi-scheduler", this::poll);
+    this.channels = node.channels();
     this.replicas = node.replicas();
     this.pacer = node.pacer();
     this.indexLoad = node.indexLoad();
@@ -75,8 +88,8 @@ public final class GsiScheduler implements FeatureService {
             new GsiLeaderTransport(
                 node.nodeId(),
                 replicas::map,
-                this::shipIndexRows,
-                node.channels(),
+                (id, command) -> shipIndexRows(List.of(new IndexCommand(id, command))).getFirst(),
+                new GsiNodeCalls(replicas::map, this::call, scheduler)::ship,
                 indexLoad::throttle));
     this.memory = node.memory().account(MemoryUse.INDEX_UPDATES);
     this.lag =
@@ -133,6 +146,10 @@ public final class GsiScheduler implements FeatureService {
   @Override
   public void replicaOpened(Partition partition) {
     GsiFeature.progress(partition.state()).onChange(() -> changed(partition));
+  }
+
+  private List<Shipment> call(String address, List<IndexCommand> commands) {
+    return new NodeClient(channels.apply(address), CALL_TIMEOUT).shipIndexRows(commands);
   }
 
   private Duration poll() {
@@ -207,30 +224,53 @@ public final class GsiScheduler implements FeatureService {
         total);
   }
 
-  /** Proposes index rows from another partition. Like a write, they can be rejected. */
-  public Shipment shipIndexRows(long partitionId, Bytes command) {
-    var replica = replicas.get(partitionId);
-    if (replica == null) {
-      return new Shipment(new OrderResult.NotLeader(null));
-    }
+  /** Proposes index rows from other partitions. Like a write, they can be rejected. */
+  public List<Shipment> shipIndexRows(List<IndexCommand> commands) {
+    var replies = commands.stream().map(this::propose).toList();
+    boolean shared = commands.size() > 1;
     try {
-      var reply = scheduler.get(replica.partition().proposeDerived(command), REPLY_TIMEOUT);
-      return switch (reply) {
-        case StorageReply.Written(Outcome.Done _) ->
-            new Shipment(
-                new OrderResult.Done(), List.of(), indexLoad.applied(partitionId, command));
-        case StorageReply.Written(var outcome) -> new Shipment(OrderResults.of(outcome));
-        case StorageReply.NotLeader(var leader) -> new Shipment(new OrderResult.NotLeader(leader));
-        case StorageReply.Moved(var known) ->
-            new Shipment(new OrderResult.Refused("The range moved"), known);
-        default -> new Shipment(new OrderResult.Refused(reply.toString()));
-      };
+      scheduler.get(
+          CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)),
+          shared ? SHARED_CALL_TIMEOUT : REPLY_TIMEOUT);
     } catch (ExecutionException | TimeoutException e) {
-      return new Shipment(new OrderResult.Refused("It is not known whether the rows were applied"));
+      // Each command has its own result.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Shipment(new OrderResult.Refused("The node is closing"));
     }
+    var shipments = new ArrayList<Shipment>();
+    for (int i = 0; i < commands.size(); i++) {
+      var reply = replies.get(i);
+      shipments.add(
+          reply.state() == Future.State.SUCCESS
+              ? shipment(commands.get(i), reply.resultNow())
+              : new Shipment(
+                  shared
+                      ? new OrderResult.Working(UNKNOWN_OUTCOME)
+                      : new OrderResult.Refused(UNKNOWN_OUTCOME)));
+    }
+    return shipments;
+  }
+
+  private CompletableFuture<StorageReply> propose(IndexCommand command) {
+    var replica = replicas.get(command.partitionId());
+    return replica == null
+        ? CompletableFuture.completedFuture(new StorageReply.NotLeader(null))
+        : replica.partition().proposeDerived(command.bytes());
+  }
+
+  private Shipment shipment(IndexCommand command, StorageReply reply) {
+    return switch (reply) {
+      case StorageReply.Written(Outcome.Done _) ->
+          new Shipment(
+              new OrderResult.Done(),
+              List.of(),
+              indexLoad.applied(command.partitionId(), command.bytes()));
+      case StorageReply.Written(var outcome) -> new Shipment(OrderResults.of(outcome));
+      case StorageReply.NotLeader(var leader) -> new Shipment(new OrderResult.NotLeader(leader));
+      case StorageReply.Moved(var known) ->
+          new Shipment(new OrderResult.Refused("The range moved"), known);
+      default -> new Shipment(new OrderResult.Refused(reply.toString()));
+    };
   }
 
   @Override

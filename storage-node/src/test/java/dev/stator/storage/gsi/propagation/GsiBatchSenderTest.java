@@ -62,7 +62,7 @@ class GsiBatchSenderTest {
     }
     var targets =
         new GsiLeaderTransport(
-            "n1", GsiBatchSenderTest::map, this::arrive, node -> null, (_, _) -> {});
+            "n1", GsiBatchSenderTest::map, this::arrive, (_, _) -> null, (_, _) -> {});
     var sending = new GsiBatchSender(targets, builder(), Scheduler.SYSTEM);
     assertEquals(List.of(), sending.send(rows));
     assertEquals(
@@ -88,7 +88,7 @@ class GsiBatchSenderTest {
             GsiBatchSenderTest::map,
             (id, command) ->
                 id == 1 && holds(command, moved) ? movedTo(child) : arrive(id, command),
-            node -> null,
+            (_, _) -> null,
             (_, _) -> {});
     var sending = new GsiBatchSender(targets, builder(), Scheduler.SYSTEM);
     assertEquals(List.of(kept, moved), sending.send(List.of(kept, moved)));

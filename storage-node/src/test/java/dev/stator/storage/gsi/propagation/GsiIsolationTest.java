@@ -138,7 +138,7 @@ class GsiIsolationTest {
     propagator =
         new GsiPropagator(
             new OpenReplica(partition, items.current(), items.folder()),
-            new GsiLeaderTransport("n1", this::map, this::arrive, _ -> null, (_, _) -> {}),
+            new GsiLeaderTransport("n1", this::map, this::arrive, (_, _) -> null, (_, _) -> {}),
             new GsiBatchMemory(memory),
             Histogram.build("lag", "lag").create().labels(),
             BackgroundPacer.idle(),

@@ -104,7 +104,7 @@ class GsiPropagatorTest {
             _ -> null);
     return new GsiPropagator(
         new OpenReplica(partition, of.current(), of.folder()),
-        new GsiLeaderTransport("n1", () -> map(), this::arrive, node -> null, (_, _) -> {}),
+        new GsiLeaderTransport("n1", () -> map(), this::arrive, (_, _) -> null, (_, _) -> {}),
         new GsiBatchMemory(memory),
         Histogram.build("lag", "lag").create().labels(),
         pacer,

@@ -8,6 +8,11 @@ public interface ItemExchanges {
   /** The exchange with a node, or null when the cluster's map has no such node. Never blocks. */
   @Nullable ItemExchange with(String nodeId);
 
+  /** Like {@link #with}, but may return null for a node in another process, and not connect. */
+  default @Nullable ItemExchange withoutConnecting(String nodeId) {
+    return with(nodeId);
+  }
+
   /** Whether the node is silent, often late, or reached through a relay. Never blocks. */
   default boolean shouldAvoid(String nodeId) {
     return false;

@@ -91,6 +91,11 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
         _ -> new NodeStreams(connect(node, 0), connect(node, STREAMS_PER_NODE), scheduler));
   }
 
+  @Override
+  public @Nullable ItemExchange withoutConnecting(String nodeId) {
+    return inProcess.apply(nodeId);
+  }
+
   /** A link has one tunnel at a time, and closes it before it opens the next. */
   private ItemExchangeClient through(ManagedChannel tunnel, NodeRecord node) {
     return relayedClients.compute(

@@ -49,7 +49,7 @@ final class NodeStreams implements ItemExchange {
       return any(SendQueue.isSmall(command.length()) ? small : large).call(call, context);
     }
     int kind =
-        body instanceof StorageCall.Range(_, var read) && read.isQuery()
+        body instanceof StorageCall.Range(_, var read, _) && read.isQuery()
             ? 0
             : body.getClass().getName().hashCode();
     int hint = Math.floorMod(body.tenant() + kind, HINTS);
