@@ -91,6 +91,10 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: v4.2.0
+      - name: Package the chart as a release does
+        run: |
+          .ci/package-chart stator "$RUNNER_TEMP"
+          helm lint "$RUNNER_TEMP"/stator-*.tgz
       - run: install -d -m 777 /tmp/stator-shared # see kind.yaml
       - uses: helm/kind-action@v1
         with:
@@ -112,7 +116,7 @@ jobs:
           tag=$(sed -n 's/^appVersion: //p' "$RUNNER_TEMP/last/deploy/helm/stator/Chart.yaml")
           docker build -f "$RUNNER_TEMP/last/deploy/docker/Dockerfile" -t "stator:$tag" "$RUNNER_TEMP/last"
           kind load docker-image "stator:$tag"
-          ./build soak --only 'dev/stator/api/kubernetes/*Test' "-Dstator.test.kubeconfig=$RUNNER_TEMP/kubeconfig"
+          ./build soak --only ChartTrialTest,ChartOperationsTest,ChartUpgradeTest,ChartRecoveryTest "-Dstator.test.kubeconfig=$RUNNER_TEMP/kubeconfig"
       - uses: actions/upload-artifact@v5
         if: failure()
         with:

@@ -1,5 +1,6 @@
 # A secure cluster on one Kubernetes node, such as kind or minikube. It requests 4.4 GiB of memory.
 placement: none
+# Shortens starts and rollouts. Where DNS caches for longer, as in kind, a rollout can then delay requests.
 dnsCacheSeconds: 5
 settings:
   # Nine servers that start on a few cores can miss the default of one second.

@@ -66,7 +66,7 @@ final class Lifecycle extends Collector {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> restart = new CompletableFuture<>();
   private volatile Phase phase = Phase.STARTING;
-  private Runnable onSignal = () -> {};
+  private final List<Runnable> signalSteps = new ArrayList<>();
   private final List<Consumer<Duration>> drains = new ArrayList<>();
 
   Lifecycle(Settings settings, Health health, IntConsumer exit) {
@@ -89,9 +89,9 @@ final class Lifecycle extends Collector {
     };
   }
 
-  /** Sets the step that runs when the signal arrives, before the delay. */
+  /** Adds a step that runs when the signal arrives, before the delay. */
   void onSignal(Runnable step) {
-    onSignal = step;
+    signalSteps.add(step);
   }
 
   /** Adds a step that runs after the delay. It must return within the time that it is given. */
@@ -142,7 +142,7 @@ final class Lifecycle extends Collector {
     }
     signalled.join();
     phase = Phase.STOPPING;
-    onSignal.run();
+    signalSteps.forEach(Runnable::run);
     if (delay.isPositive() && !failed.isDone()) {
       LOG.info("Shutting down: serving for another {} ms", delay.toMillis());
       var _ = completesWithin(failed, delay);

@@ -42,10 +42,11 @@ public final class WarmUp implements AutoCloseable {
   private final LongSupplier nanoClock;
   private final BackgroundLoop loop = new BackgroundLoop("warm-up", this::run);
   private volatile boolean ended;
+  private volatile boolean started;
+  private volatile long startNanos;
 
   // Only the loop's thread uses these.
   private long mapNanos;
-  private long startNanos;
   private long steps;
   private long windowStartNanos;
   private long compiledBeforeWindow;
@@ -68,7 +69,14 @@ public final class WarmUp implements AutoCloseable {
   }
 
   public @Nullable String notReadyBecause() {
-    return ended || need.get() == Need.NO_MAP ? null : "warming up, if other routers are ready";
+    // A step reads the disk, so it can block beyond the limit.
+    return ended || isOverdue(nanoClock.getAsLong()) || need.get() == Need.NO_MAP
+        ? null
+        : "warming up, if other routers are ready";
+  }
+
+  private boolean isOverdue(long now) {
+    return started && now - startNanos >= DURATION_MAX.toNanos();
   }
 
   /** Takes one step, and returns the delay until the next. */
@@ -102,6 +110,7 @@ public final class WarmUp implements AutoCloseable {
       LOG.info(
           "Warming up for at most {} s, because other routers are ready", DURATION_MAX.toSeconds());
       startNanos = now;
+      started = true;
       startWindow(now);
     }
     work.run();
@@ -111,7 +120,7 @@ public final class WarmUp implements AutoCloseable {
       }
       startWindow(now);
     }
-    return now - startNanos < DURATION_MAX.toNanos();
+    return !isOverdue(now);
   }
 
   private void startWindow(long now) {

@@ -30,6 +30,13 @@ class WarmUpTest {
   }
 
   @Test
+  void aStepThatBlocksDoesNotExtendTheLimit() {
+    warmUp.run();
+    nanos += WarmUp.DURATION_MAX.toNanos();
+    assertNull(warmUp.notReadyBecause());
+  }
+
+  @Test
   void endsAtOnceWhenTheOtherRoutersFail() {
     warmUp.run();
     assertNotNull(warmUp.notReadyBecause());

@@ -108,6 +108,23 @@ class RetentionCostTest {
   }
 
   @Test
+  void theFilesOfABaseThatIsNewerThanTheKnownManifestsAreKept() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    writeRounds(table, 4);
+    var layout = ArchiveLayout.of(pitr.archives(table).getFirst());
+    String abandoned = layout.baseFiles(3) + "rows";
+    String newer = layout.baseFiles(1_000) + "rows";
+    store.objects.put(abandoned, new byte[1]);
+    store.objects.put(newer, new byte[1]);
+
+    pitr.failOver();
+    collectAfter(HOUR.multipliedBy(2));
+
+    assertFalse(store.objects.containsKey(abandoned));
+    assertTrue(store.objects.containsKey(newer));
+  }
+
+  @Test
   void aDamagedSegmentKeepsItsFilesAndNoOthers() throws Exception {
     pitr.mergeEvery(2);
     var table = pitr.archivedTable("orders", 35);

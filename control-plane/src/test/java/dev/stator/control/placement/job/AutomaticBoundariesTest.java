@@ -3,7 +3,9 @@ package dev.stator.control.placement.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.MetadataCommand.FormCluster;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
@@ -14,6 +16,8 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The map records which boundaries the balancer made, and the balancer can remove no others. */
 class AutomaticBoundariesTest extends ControlPlaneFixture {
@@ -71,6 +75,21 @@ class AutomaticBoundariesTest extends ControlPlaneFixture {
     assertEquals("a reason", job(late).reason());
     assertEquals(4, image().partitions().size());
     assertFalse(control.metadata().touchedByJob(1));
+  }
+
+  /** Members of the earlier release apply the same log, and must get the same map. */
+  @ParameterizedTest
+  @CsvSource({"4, false", "5, true"})
+  void theBoundariesOfAPresplitAreAutomaticFromVersion5(int version, boolean expected)
+      throws InterruptedException {
+    begin(Integer.MAX_VALUE, false);
+    control.commit(new FormCluster("cluster", version));
+    grow(3);
+    create("Load", 0x10000000, 4);
+    control.settle();
+
+    assertTrue(image().partitions().size() > 3);
+    assertEquals(expected, !automatic().isEmpty());
   }
 
   private List<Long> automatic() {

@@ -1,8 +1,10 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
+import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.ratis.message.AppendRequest;
+import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.LogReport;
@@ -70,6 +72,13 @@ class ReplicationGoldenTest {
         LogReport::decode);
     checkProgressCall(golden);
     golden.check("kind of a history request", new byte[] {PeerCalls.HISTORY});
+    golden.check("kind of a batch of lease extensions", new byte[] {PeerCalls.EXTEND_LEASES});
+    var extension = new LeaseExtension(3, new LeaseStamp(4, 5, 6, 0));
+    golden.check(
+        "batch of lease extensions",
+        new ExtensionBatch("n1", "n2", List.of(new ExtensionBatch.Item(new UUID(1, 2), extension))),
+        ExtensionBatch::encode,
+        ExtensionBatch::decode);
     golden.verify();
   }
 

@@ -19,6 +19,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.request.routing.replica.LeaderCache;
+import dev.stator.router.request.routing.replica.PartitionClocks;
 import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.request.table.TableStats;
 import dev.stator.router.support.memory.RequestMemory;

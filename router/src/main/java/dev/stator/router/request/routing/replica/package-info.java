@@ -1,4 +1,7 @@
-/** Chooses the replica for each attempt of a call. Start at ReplicaChoice. */
+/**
+ * Chooses the replica for each attempt of a call, and estimates the replicas' clocks. Start at
+ * ReplicaChoice.
+ */
 @NullMarked
 package dev.stator.router.request.routing.replica;
 

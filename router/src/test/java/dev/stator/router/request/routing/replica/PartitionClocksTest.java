@@ -1,4 +1,4 @@
-package dev.stator.router.request.routing;
+package dev.stator.router.request.routing.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

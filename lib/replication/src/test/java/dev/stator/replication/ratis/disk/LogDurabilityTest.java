@@ -1,12 +1,7 @@
-package dev.stator.replication.ratis;
+package dev.stator.replication.ratis.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.stator.replication.ratis.disk.FsyncMark;
-import dev.stator.replication.ratis.disk.GroupFolders;
-import dev.stator.replication.ratis.disk.LogRepair;
-import dev.stator.replication.ratis.disk.LogSurvey;
-import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.monitor.LogTimer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.stator.router.request.routing;
+package dev.stator.router.request.routing.replica;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * router's own clock, unless the partition has recently rejected a deadline and reported its time.
  * Thread-safe.
  */
-final class PartitionClocks {
+public final class PartitionClocks {
   /**
    * A leading partition clock runs at half speed, so an estimate becomes less accurate with age.
    */
@@ -30,17 +30,17 @@ final class PartitionClocks {
    */
   private record Reading(long clockMillis, long nanos, long steadySinceNanos) {}
 
-  PartitionClocks(LongSupplier wallMillis, LongSupplier nanoTime) {
+  public PartitionClocks(LongSupplier wallMillis, LongSupplier nanoTime) {
     this.wallMillis = wallMillis;
     this.nanoTime = nanoTime;
   }
 
   /** Whether every estimate is the router's own clock. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return readings.isEmpty();
   }
 
-  long millis(long partitionId) {
+  public long millis(long partitionId) {
     var reading = readings.get(partitionId);
     if (reading != null) {
       long ageMillis = ageMillis(reading);
@@ -56,7 +56,7 @@ final class PartitionClocks {
     return wallMillis.getAsLong();
   }
 
-  void learn(long partitionId, long clockMillis) {
+  public void learn(long partitionId, long clockMillis) {
     long nanos = nanoTime.getAsLong();
     readings.merge(
         partitionId,
@@ -68,7 +68,7 @@ final class PartitionClocks {
   }
 
   /** Whether the partition's clock leads, and may have jumped since a retry's first attempt. */
-  boolean hasNewLead(long partitionId) {
+  public boolean hasNewLead(long partitionId) {
     var reading = readings.get(partitionId);
     return reading != null
         && (nanoTime.getAsLong() - reading.steadySinceNanos) / 1_000_000 < RETRY_WINDOW_MILLIS

@@ -1,8 +1,5 @@
-package dev.stator.replication.ratis;
+package dev.stator.replication.ratis.disk;
 
-import dev.stator.replication.ratis.disk.FsyncMark;
-import dev.stator.replication.ratis.disk.HardState;
-import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.monitor.LogTimer;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
@@ -17,7 +14,7 @@ import org.apache.ratis.server.raftlog.segmented.FlushBridge;
  * counting entries as soon as their truncation is requested. After a failure, no further entry
  * counts and the replica stops. Thread-safe.
  */
-final class LogDurability implements FlushBridge.Listener {
+public final class LogDurability implements FlushBridge.Listener {
   private final HardState state;
   private final FsyncMark mark;
   private final LogTimer timer;
@@ -34,7 +31,7 @@ final class LogDurability implements FlushBridge.Listener {
   /**
    * @param stop stops the replica; must not block
    */
-  LogDurability(
+  public LogDurability(
       HardState state,
       FsyncMark mark,
       long fsyncedIndex,
@@ -66,7 +63,7 @@ final class LogDurability implements FlushBridge.Listener {
   }
 
   /** The entries from {@code index} on are about to be removed, which must not look like damage. */
-  synchronized void truncating(long index) {
+  public synchronized void truncating(long index) {
     record(
         fsyncedIndex,
         () -> {
