@@ -39,6 +39,7 @@ public final class HistoryPageCodec {
         .setMore(page.more())
         .setSinceMillis(page.sinceMillis())
         .setDroppedMillis(page.droppedMillis())
+        .setMapVersion(page.mapVersion())
         .build();
   }
 
@@ -158,7 +159,8 @@ public final class HistoryPageCodec {
         decode(message.getNext()),
         message.getMore(),
         message.getSinceMillis(),
-        message.getDroppedMillis());
+        message.getDroppedMillis(),
+        message.getMapVersion());
   }
 
   public static HistoryPage.Cursor decode(HistoryCursorMessage message) {

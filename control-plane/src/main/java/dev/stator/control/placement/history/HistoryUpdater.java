@@ -44,6 +44,9 @@ public final class HistoryUpdater {
   private Role previousRole = Role.WITHOUT_LEADER;
   private long expiredMillis;
 
+  /** The leader's map version at the last copy, or 0 if unknown. */
+  private long copiedMapVersion;
+
   /**
    * @param heat returns the current load by key, or null if no node has reported
    * @param leader fetches the leader's changes; it may block
@@ -78,6 +81,12 @@ public final class HistoryUpdater {
     // A member without a leader may be replaying its log, whose changes are not new.
     boolean wasCurrent = previousRole != Role.WITHOUT_LEADER;
     previousRole = role;
+    boolean expires = Math.abs(clock.millis() - expiredMillis) >= EXPIRY_INTERVAL_MILLIS;
+    // A table that is missing from an older map can be new.
+    boolean hasCopiedMap = copiedMapVersion > 0 && image.version() >= copiedMapVersion;
+    if (expires && (role == Role.LEADER || hasCopiedMap)) {
+      history.removeDeletedTables();
+    }
     if (role == Role.LEADER) {
       history.recordChanges(wasCurrent ? before : image, image);
       history.recordHeat(heat);
@@ -85,9 +94,9 @@ public final class HistoryUpdater {
       copy();
     }
     long now = clock.millis();
-    if (Math.abs(now - expiredMillis) >= EXPIRY_INTERVAL_MILLIS) {
+    if (expires) {
       expiredMillis = now;
-      history.expire(role == Role.LEADER);
+      history.expire();
     }
     long offset = role == Role.LEADER ? LEADER_OFFSET_MILLIS : FOLLOWER_OFFSET_MILLIS;
     return Duration.ofMillis(
@@ -103,6 +112,7 @@ public final class HistoryUpdater {
           return;
         }
         cursor = page.next();
+        copiedMapVersion = page.mapVersion();
       } while (page.more());
     } catch (ControlPlaneUnavailableException | RefusedException e) {
       // A leader of an earlier release refuses the call.

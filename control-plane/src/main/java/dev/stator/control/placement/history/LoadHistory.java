@@ -19,6 +19,7 @@ import dev.stator.model.history.HistoryRecord.KeyPeakStep;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
 import dev.stator.model.history.HistoryRecord.NodeStep;
 import dev.stator.model.history.HistoryRecord.RouterCursor;
+import dev.stator.model.history.HistoryRecord.TableStep;
 import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.HistoryRecord.TrafficStep;
 import dev.stator.model.history.HistoryRecord.UsageStep;
@@ -214,12 +215,15 @@ public final class LoadHistory {
     log.limit(RouterCursor.class, SMALL_RECORD_BYTES_MAX);
   }
 
-  /**
-   * Removes old records, and those from a clock that was ahead.
-   *
-   * @param leads only the leader is sure that a table which is not in its map has been deleted
-   */
-  synchronized void expire(boolean leads) {
+  /** Removes the records of tables that are not in the map, which must be as new as the records. */
+  synchronized void removeDeletedTables() {
+    usage.removeDeleted();
+    var tables = tables();
+    log.removeIf(TableStep.class, step -> tables.table(step.key().tableId()) == null);
+  }
+
+  /** Removes old records, and those from a clock that was ahead. */
+  synchronized void expire() {
     long now = clock.millis();
     long oldest = now - PERIOD_MILLIS - Duration.ofMinutes(1).toMillis();
     long newest = now + Duration.ofMinutes(1).toMillis();
@@ -239,9 +243,6 @@ public final class LoadHistory {
     timeline.expire(now);
     frames.expire(now);
     usage.expire(now);
-    if (leads) {
-      usage.removeDeleted();
-    }
   }
 
   /** Returns the next records for a member that copies this history. */
@@ -272,7 +273,8 @@ public final class LoadHistory {
         new HistoryPage.Cursor(source, revision),
         changed.hasNext(),
         usage.sinceMillis(),
-        usage.droppedMillis());
+        usage.droppedMillis(),
+        map.get().version());
   }
 
   /**

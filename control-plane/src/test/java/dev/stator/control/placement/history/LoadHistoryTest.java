@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.placement.history.HistoryUpdater.Role;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.KeyBand;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.ClusterUsage;
@@ -25,6 +26,45 @@ import org.junit.jupiter.api.Test;
 class LoadHistoryTest {
   private final TestHistory test = new TestHistory();
   private final LoadHistory leader = test.leader;
+
+  @Test
+  void everyMemberFreesTheRecordsOfDeletedTables() {
+    var follower = test.newMember();
+    var updater = test.updater(follower);
+    test.tables(1_000);
+    var gets = new HashMap<Integer, Integer>();
+    for (int i = 0; i < 1_000; i++) {
+      gets.put(TABLE + i, 1);
+    }
+    test.now += 5_000;
+    test.send(leader, "a", 0, test.report(1, gets));
+    updater.runRound(Role.FOLLOWER);
+    long before = follower.heapBytes();
+
+    test.tables(1);
+    test.pass(30);
+    updater.runRound(Role.FOLLOWER);
+
+    assertEquals(leader.heapBytes(), follower.heapBytes());
+    assertTrue(follower.heapBytes() < before / 50, follower.heapBytes() + " of " + before);
+    assertEquals(1, usage(follower).of(TABLE, "").total().reads());
+  }
+
+  @Test
+  void aFollowerWithAnOlderMapKeepsTheRecordsOfTablesThatItDoesNotKnow() {
+    var follower = new LoadHistory(() -> ClusterImage.EMPTY, test.clock, TestHistory.HEAP_BYTES);
+    var updater =
+        new HistoryUpdater(
+            follower, () -> ClusterImage.EMPTY, () -> null, leader::changesAfter, test.clock);
+    test.now += 5_000;
+    test.send(leader, "a", 0, test.report(1, Map.of(TABLE, 100)));
+    updater.runRound(Role.FOLLOWER);
+
+    test.pass(30);
+    updater.runRound(Role.FOLLOWER);
+
+    assertEquals(100, usage(follower).of(TABLE, "").total().reads());
+  }
 
   @Test
   void theRoutersOfAStepAreAddedOnceEvenIfAClockIsWrong() {

@@ -9,9 +9,15 @@ import java.util.List;
  * @param more whether further changes are waiting
  * @param sinceMillis see {@link ClusterUsage#sinceMillis}
  * @param droppedMillis see {@link ClusterUsage#droppedMillis}
+ * @param mapVersion the version of the leader's map; 0 from an earlier release
  */
 public record HistoryPage(
-    List<HistoryRecord> records, Cursor next, boolean more, long sinceMillis, long droppedMillis) {
+    List<HistoryRecord> records,
+    Cursor next,
+    boolean more,
+    long sinceMillis,
+    long droppedMillis,
+    long mapVersion) {
   /**
    * @param source identifies the process that numbered the changes. Any other starts from the
    *     beginning

@@ -4,7 +4,6 @@ import dev.stator.replication.LogPosition;
 import dev.stator.replication.ratis.disk.FsyncMark;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.HistoryFiles;
-import dev.stator.replication.ratis.disk.LogDurability;
 import dev.stator.replication.ratis.disk.LogRepair;
 import dev.stator.replication.ratis.history.DirectoryState;
 import dev.stator.replication.ratis.history.GuardedReplica;

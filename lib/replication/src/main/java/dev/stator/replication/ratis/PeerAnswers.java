@@ -140,7 +140,7 @@ final class PeerAnswers implements PeerServer.Service {
       }
       case PeerCalls.HEARTBEATS ->
           CompletableFuture.completedFuture(
-              new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
+              BatchedHeartbeat.receive(server, HeartbeatBatch.decode(request)).toByteArray());
       case PeerCalls.EXTEND_LEASES ->
           CompletableFuture.completedFuture(
               LeaseExtensions.answer(server, ExtensionBatch.decode(request)).toByteArray());

@@ -53,6 +53,8 @@ public final class MapWatch implements AutoCloseable {
   /** Long enough to switch away from two silent members. */
   private static final Duration OWN_CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration LAST_SAVE_TIMEOUT = Duration.ofSeconds(2);
+
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
@@ -208,6 +210,18 @@ public final class MapWatch implements AutoCloseable {
       lock.unlock();
     }
     threads.forEach(Thread::interrupt);
+    if (hasFile) {
+      awaitLastSave();
+    }
+  }
+
+  /** The caller may delete or reuse the directory next. A stalled disk must not block it. */
+  private void awaitLastSave() {
+    try {
+      var _ = threads.getLast().join(LAST_SAVE_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void watch() {

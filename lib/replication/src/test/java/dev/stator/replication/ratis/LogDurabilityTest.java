@@ -1,7 +1,12 @@
-package dev.stator.replication.ratis.disk;
+package dev.stator.replication.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.stator.replication.ratis.disk.FsyncMark;
+import dev.stator.replication.ratis.disk.GroupFolders;
+import dev.stator.replication.ratis.disk.LogRepair;
+import dev.stator.replication.ratis.disk.LogSurvey;
+import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.monitor.LogTimer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
-package dev.stator.replication.ratis.disk;
+package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.disk.FsyncMark;
+import dev.stator.replication.ratis.disk.HardState;
+import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.monitor.LogTimer;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
@@ -14,7 +17,7 @@ import org.apache.ratis.server.raftlog.segmented.FlushBridge;
  * counting entries as soon as their truncation is requested. After a failure, no further entry
  * counts and the replica stops. Thread-safe.
  */
-public final class LogDurability implements FlushBridge.Listener {
+final class LogDurability implements FlushBridge.Listener {
   private final HardState state;
   private final FsyncMark mark;
   private final LogTimer timer;
@@ -31,7 +34,7 @@ public final class LogDurability implements FlushBridge.Listener {
   /**
    * @param stop stops the replica; must not block
    */
-  public LogDurability(
+  LogDurability(
       HardState state,
       FsyncMark mark,
       long fsyncedIndex,
@@ -63,7 +66,7 @@ public final class LogDurability implements FlushBridge.Listener {
   }
 
   /** The entries from {@code index} on are about to be removed, which must not look like damage. */
-  public synchronized void truncating(long index) {
+  synchronized void truncating(long index) {
     record(
         fsyncedIndex,
         () -> {

@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HeartbeatReceiverTest {
+class BatchedHeartbeatReceiveTest {
   @Test
   void aFollowerAcceptsOnlyAHeartbeatThatChangesNothing(@TempDir Path dir) throws IOException {
     try (var cluster = new LoopbackCluster(dir, 2, false).startWithStableLeader();
