@@ -362,7 +362,7 @@ public final class ClusterHistory {
   public void readItem(String who, Bytes key, @Nullable Bytes item, long floor) {
     long version = item == null ? 0 : -1;
     for (var held : rows.getOrDefault(key, new TreeMap<>()).values()) {
-      if (held.row != null && held.row.item().equals(item)) {
+      if (held.row != null && Objects.equals(held.row.item(), item)) {
         version = held.row.version();
         if (held.until > floor) {
           break;

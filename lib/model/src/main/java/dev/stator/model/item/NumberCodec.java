@@ -244,7 +244,7 @@ public final class NumberCodec {
       if (from == point) {
         out[to++] = '.';
       }
-      int tens = (stored - 1) * 103 >> 10; // divides 0 to 99 by 10
+      int tens = ((stored - 1) * 103) >> 10; // divides 0 to 99 by 10
       out[to++] = (byte) ('0' + tens);
       out[to++] = (byte) ('0' + stored - 1 - 10 * tens);
     }
