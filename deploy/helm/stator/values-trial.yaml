@@ -1,4 +1,4 @@
-# A secure cluster on one Kubernetes node, such as kind or minikube. It requests 4.4 GiB of memory.
+# A secure cluster on one Kubernetes node, such as kind or minikube. It requests 4.6 GiB of memory.
 placement: none
 # Shortens starts and rollouts. Where DNS caches for longer, as in kind, a rollout can then delay requests.
 dnsCacheSeconds: 5
@@ -6,7 +6,7 @@ settings:
   # Nine servers that start on a few cores can miss the default of one second.
   election-timeout-ms: 3000
 controlPlane:
-  memory: 384Mi
+  memory: 448Mi
   cpu: 50m
   volume:
     size: 1Gi

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * The workload from which the build records the AOT cache (loaded classes and method profiles).
  * After the {@link LocalTraining}, it runs a cluster in one process with the transports of a
  * deployed one: three replicas over TCP, and a router that uses gRPC. It also splits partitions, so
- * that a real split does not pause for class loading. A package also gets the {@link
- * SecureTraining}.
+ * that a real split does not pause for class loading.
  */
 final class Training {
   /** A run of {@code stator bench}. */
@@ -57,20 +56,14 @@ final class Training {
     System.setProperty("java.util.logging.manager", ServerLogManager.class.getName());
     int exitCode = 0;
     try (var parts = new Closing()) {
-      boolean packaged = Boolean.getBoolean("stator.packaged");
-      if (!packaged) {
+      if (!Boolean.getBoolean("stator.packaged")) {
         NativeLibrary.extractTo(Path.of(System.getProperty("stator.home"), "native"));
       }
       var folder = Files.createTempDirectory("stator-training-");
       parts.add(() -> DurableFile.delete(folder));
       LocalTraining.run(folder.resolve("local"));
       LogSetup.install(LogSetup.Form.PLAIN, Level.WARNING);
-      try (var cluster = new Closing()) {
-        train(folder, cluster);
-      }
-      if (packaged) {
-        SecureTraining.run();
-      }
+      train(folder, parts);
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       LoggerFactory.getLogger(Training.class).error("The training failed", e);
       exitCode = 1;
