@@ -21,7 +21,7 @@ public final class WarmUp implements AutoCloseable {
   /** The compiler has settled if it has worked for less than a tenth of such a window. */
   static final Duration WINDOW = Duration.ofSeconds(2);
 
-  /** How long a process that is otherwise ready waits to learn about the others. */
+  /** How long a process that is otherwise ready waits for the status of the other routers. */
   static final Duration DECISION_TIMEOUT = Duration.ofMillis(500);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
