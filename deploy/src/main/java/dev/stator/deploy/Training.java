@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * The workload from which the build records the AOT cache (loaded classes and method profiles).
  * After the {@link LocalTraining}, it runs a cluster in one process with the transports of a
  * deployed one: three replicas over TCP, and a router that uses gRPC. It also splits partitions, so
- * that a real split does not pause for class loading.
+ * that a real split does not pause for class loading. A package also gets the {@link
+ * SecureTraining}.
  */
 final class Training {
   /** A run of {@code stator bench}. */
@@ -56,14 +57,20 @@ final class Training {
     System.setProperty("java.util.logging.manager", ServerLogManager.class.getName());
     int exitCode = 0;
     try (var parts = new Closing()) {
-      if (!Boolean.getBoolean("stator.packaged")) {
+      boolean packaged = Boolean.getBoolean("stator.packaged");
+      if (!packaged) {
         NativeLibrary.extractTo(Path.of(System.getProperty("stator.home"), "native"));
       }
       var folder = Files.createTempDirectory("stator-training-");
       parts.add(() -> DurableFile.delete(folder));
       LocalTraining.run(folder.resolve("local"));
       LogSetup.install(LogSetup.Form.PLAIN, Level.WARNING);
-      train(folder, parts);
+      try (var cluster = new Closing()) {
+        train(folder, cluster);
+      }
+      if (packaged) {
+        SecureTraining.run();
+      }
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       LoggerFactory.getLogger(Training.class).error("The training failed", e);
       exitCode = 1;
