@@ -83,6 +83,7 @@ final class RoleProcess implements AutoCloseable {
   private @Nullable MemoryBudget memory;
   private @Nullable String metricsAddress;
   private @Nullable SharedParts shared;
+  private final MountWatch mounts = new MountWatch(RoleProcess::halt);
   private boolean roleStarted;
 
   /** What the roles of {@code stator server} have in common. */
@@ -172,9 +173,10 @@ final class RoleProcess implements AutoCloseable {
   /** Starts the role that owns a data directory, and closes it with this process. */
   <T extends AutoCloseable> T start(Path data, SecuredData.Start<T> role) throws IOException {
     T started = SecuredData.start(data, security, () -> closing.add(connect(role)));
-    closing.add(new MountWatch(data, RoleProcess::halt).start());
+    mounts.add(data);
     if (!roleStarted) {
       roleStarted = true;
+      closing.add(mounts.start());
       metrics.watchDisk(data);
       if (security.enabled()) {
         audit.start(dataRoot(data), registry);

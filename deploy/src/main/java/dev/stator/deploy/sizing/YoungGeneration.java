@@ -23,7 +23,7 @@ public final class YoungGeneration implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** In one interval. This many take about 1.5% of a core. */
+  /** In one interval. */
   private static final long BUSY_COLLECTIONS = 5;
 
   /** In one interval. */
@@ -32,21 +32,34 @@ public final class YoungGeneration implements AutoCloseable {
   /** A single busy interval can be the start of the process, or of a replica. */
   private static final int BUSY_INTERVALS = 2;
 
+  /**
+   * Writes allocate little, but many are in progress during each collection, which makes it slow.
+   * So a process is also busy if collections take 1% of the time in two consecutive periods of this
+   * many intervals. One such period can be the start of the process.
+   */
+  private static final int PERIOD_INTERVALS = 20;
+
+  private static final long BUSY_PERIOD_MILLIS = INTERVAL.toMillis() * PERIOD_INTERVALS / 100;
+
   /** The pause grows with the live data, so the collection is not left until there is more. */
   private static final long OLD_BYTES_MAX = 128 * MIB;
 
   /**
    * @param collections young collections since the start
+   * @param collectionMillis their total time
    * @param oldBytes used in the old generation
    * @param grown whether the young generation has its full size
    */
-  record Sample(long collections, long oldBytes, boolean grown) {}
+  record Sample(long collections, long collectionMillis, long oldBytes, boolean grown) {}
 
   private final Supplier<Sample> heap;
   private final Runnable fullCollection;
   private final BackgroundLoop loop = new BackgroundLoop("young-generation", this::run);
   private Sample previous;
   private int busyIntervals;
+  private long intervals;
+  private long periodMillis;
+  private int busyPeriods;
 
   YoungGeneration(Supplier<Sample> heap, Runnable fullCollection) {
     this.heap = heap;
@@ -59,7 +72,7 @@ public final class YoungGeneration implements AutoCloseable {
     var flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     if (!flags.getVMOption("UseSerialGC").getValue().equals("true")
         || !flags.getVMOption("NewRatio").getValue().equals("1")) {
-      return new YoungGeneration(() -> new Sample(0, 0, /* grown= */ true), () -> {});
+      return new YoungGeneration(() -> new Sample(0, 0, 0, /* grown= */ true), () -> {});
     }
     var eden = pool("Eden Space");
     var old = pool("Tenured Gen");
@@ -69,7 +82,11 @@ public final class YoungGeneration implements AutoCloseable {
           var usage = eden.getUsage();
           boolean grown =
               usage.getCommitted() + MIB > Math.min(usage.getMax(), 2 * usage.getInit());
-          return new Sample(collector.getCollectionCount(), old.getUsage().getUsed(), grown);
+          return new Sample(
+              collector.getCollectionCount(),
+              collector.getCollectionTime(),
+              old.getUsage().getUsed(),
+              grown);
         };
     var young = new YoungGeneration(heap, ManagementFactory.getMemoryMXBean()::gc);
     young.loop.startAfter(INTERVAL);
@@ -99,9 +116,14 @@ public final class YoungGeneration implements AutoCloseable {
     boolean busy =
         now.collections() - previous.collections() >= BUSY_COLLECTIONS
             || now.oldBytes() - previous.oldBytes() >= BUSY_PROMOTED_BYTES;
+    periodMillis += now.collectionMillis() - previous.collectionMillis();
+    if (++intervals % PERIOD_INTERVALS == 0) {
+      busyPeriods = periodMillis >= BUSY_PERIOD_MILLIS ? busyPeriods + 1 : 0;
+      periodMillis = 0;
+    }
     previous = now;
     busyIntervals = busy ? busyIntervals + 1 : 0;
-    if (busyIntervals < BUSY_INTERVALS && now.oldBytes() < OLD_BYTES_MAX) {
+    if (Math.max(busyIntervals, busyPeriods) < BUSY_INTERVALS && now.oldBytes() < OLD_BYTES_MAX) {
       return false;
     }
     LoggerFactory.getLogger(YoungGeneration.class)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class YoungGenerationTest {
   private static final long MIB = 1 << 20;
 
-  private YoungGeneration.Sample heap = new YoungGeneration.Sample(0, 0, false);
+  private YoungGeneration.Sample heap = new YoungGeneration.Sample(0, 0, 0, false);
   private int fullCollections;
   private final YoungGeneration young = new YoungGeneration(() -> heap, () -> fullCollections++);
 
@@ -38,6 +38,15 @@ class YoungGenerationTest {
   }
 
   @Test
+  void growsWhenFewCollectionsTakeMuchTimeForLongerThanAStart() {
+    assertFalse(tenSeconds(50));
+    assertFalse(tenSeconds(4));
+    assertFalse(tenSeconds(5));
+    assertTrue(tenSeconds(5));
+    assertEquals(1, fullCollections);
+  }
+
+  @Test
   void growsWhenRequestsArePromoted() {
     assertFalse(interval(1, 4));
     assertTrue(interval(1, 4));
@@ -53,7 +62,7 @@ class YoungGenerationTest {
 
   @Test
   void requestsNoCollectionIfAnotherHasGrownIt() {
-    heap = new YoungGeneration.Sample(100, 500 * MIB, true);
+    heap = new YoungGeneration.Sample(100, 0, 500 * MIB, true);
     assertTrue(young.check());
     assertEquals(0, fullCollections);
   }
@@ -78,9 +87,23 @@ class YoungGenerationTest {
   }
 
   private boolean interval(long collections, long promotedMib) {
+    return interval(collections, 0, promotedMib);
+  }
+
+  private boolean tenSeconds(long millisPerInterval) {
+    for (int i = 1; i < 20; i++) {
+      assertFalse(interval(1, millisPerInterval, 0));
+    }
+    return interval(1, millisPerInterval, 0);
+  }
+
+  private boolean interval(long collections, long millis, long promotedMib) {
     heap =
         new YoungGeneration.Sample(
-            heap.collections() + collections, heap.oldBytes() + promotedMib * MIB, false);
+            heap.collections() + collections,
+            heap.collectionMillis() + millis,
+            heap.oldBytes() + promotedMib * MIB,
+            false);
     return young.check();
   }
 

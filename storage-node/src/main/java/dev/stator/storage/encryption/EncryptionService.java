@@ -182,7 +182,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
       return;
     }
     // Copies are checked first, because installing one makes it the store.
-    if (replica.folder().hasCopies()) {
+    if ((report.hasRetiredKeys() || plaintextRemains) && replica.folder().hasCopies()) {
       report.addCopies(partitionId);
     }
     var store = replica.state().store();

@@ -106,6 +106,10 @@ final class UsageReport {
     }
   }
 
+  boolean hasRetiredKeys() {
+    return !retired.isEmpty();
+  }
+
   boolean hasPlaintext() {
     return plainReplicas > 0;
   }

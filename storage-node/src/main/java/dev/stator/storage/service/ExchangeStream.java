@@ -310,7 +310,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   /**
    * Ensures that the queued replies are sent. Never blocks.
    *
-   * @param here whether the calling thread may send one small message
+   * @param here whether the calling thread may send one message
    */
   private void flush(boolean here) {
     if (!startSending()) {
@@ -325,8 +325,9 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     scheduler.execute(this::sendQueued);
   }
 
+  /** Whether the queued replies fit into one message, as those for a few batch reads do. */
   private boolean hasFewQueuedBytes() {
-    return queuedBytes.get() <= MemoryAccount.SMALL_BYTES_MAX;
+    return queuedBytes.get() <= SendQueue.BATCH_BYTES;
   }
 
   /** Returns whether there are replies and the calling thread must send them. */

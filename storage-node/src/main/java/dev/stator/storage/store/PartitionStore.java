@@ -22,9 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -78,6 +80,11 @@ public final class PartitionStore implements AutoCloseable {
 
   /** The sequence number of the last drop that {@link #pollDrop} has not reported. */
   private final AtomicLong dropSequence = new AtomicLong();
+
+  /** Counts a batch once it is visible. */
+  private final AtomicLong writes = new AtomicLong();
+
+  private final Map<StoreQuery<?>, StoreQuery.Result> queryResults = new ConcurrentHashMap<>();
 
   private PartitionStore(
       StoreOptions options,
@@ -233,6 +240,14 @@ public final class PartitionStore implements AutoCloseable {
 
   ManualCompaction compaction() {
     return compaction;
+  }
+
+  long writes() {
+    return writes.get();
+  }
+
+  Map<StoreQuery<?>, StoreQuery.Result> queryResults() {
+    return queryResults;
   }
 
   void written(long bytes) {
@@ -393,6 +408,7 @@ public final class PartitionStore implements AutoCloseable {
     } catch (RocksDBException e) {
       throw new StoreException("a batch cannot be written", e);
     } finally {
+      writes.incrementAndGet();
       emptyRanges.endWrite();
       entry.putKeys().clear();
       gate.leave();
@@ -491,6 +507,7 @@ public final class PartitionStore implements AutoCloseable {
     if (!gate.close()) {
       return;
     }
+    writes.incrementAndGet(); // A query then reads the store, and finds it closed.
     budget.remove(memtables);
     batch.close();
     families.forEach(ColumnFamilyHandle::close);

@@ -7,8 +7,10 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreQuery;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,9 @@ public final class TtlScanner {
 
   private static final int BACKFILL_ROWS_MAX = 500;
   private static final int BACKFILL_BYTES_MAX = 1 << 20;
+
+  private static final StoreQuery<List<Integer>> BACKFILLED_TABLES =
+      new StoreQuery<>(store -> List.copyOf(TtlRows.backfills(store).keySet()));
 
   private final PartitionStateMachine state;
   private final TtlFeature feature;
@@ -108,7 +113,7 @@ public final class TtlScanner {
   }
 
   LogCommand.@Nullable ListExpiries backfillStep(int rows) {
-    return TtlRows.backfills(state.store()).keySet().stream()
+    return BACKFILLED_TABLES.on(state.store()).stream()
         .filter(state.reader()::canReadItems)
         .findFirst()
         .map(tableId -> new LogCommand.ListExpiries(tableId, rows, BACKFILL_BYTES_MAX))

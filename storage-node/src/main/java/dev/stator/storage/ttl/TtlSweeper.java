@@ -75,6 +75,10 @@ public final class TtlSweeper implements FeatureService {
     var replicas = node.replicas().all();
     lags.keySet().retainAll(Set.copyOf(replicas));
     for (var replica : replicas) {
+      if (replica.partition().log().servingTerm() == 0) {
+        lags.remove(replica);
+        continue;
+      }
       lags.computeIfAbsent(replica, _ -> measured(Duration.ZERO));
       if (running.add(replica)) {
         node.scheduler().start("ttl-sweep", () -> sweep(replica));

@@ -16,7 +16,9 @@ class MountWatchTest {
   void onlyAnotherFileSystemStopsTheProcess() throws IOException {
     var data = directory.resolve("data");
     var stops = new ArrayList<String>();
-    var watch = new MountWatch(data, stops::add);
+    var watch = new MountWatch(stops::add);
+    watch.add(directory);
+    watch.add(data);
     watch.check();
     Files.createDirectory(data);
     watch.check();

@@ -32,6 +32,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.impl.VoteBridge;
@@ -49,6 +50,13 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   private static final long WRITE_AGAIN_NANOS = 200_000_000;
   private static final int CAMPAIGNS_MAX = QUICK_CAMPAIGNS + 45;
 
+  private record VoterNames(
+      RaftConfiguration configuration,
+      List<String> kept,
+      List<String> joining,
+      List<String> leaving) {}
+
+  private volatile @Nullable VoterNames voterNames;
   private final UUID groupId;
   private final RaftServer server;
   private final RatisCalls calls;
@@ -142,7 +150,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           info.isLeader() && log.hasResigned(info.getCurrentTerm())
               ? RaftPeerRole.FOLLOWER
               : info.getCurrentRole();
-      var voters = VotingRules.of(division.getRaftConf());
+      var voters = voterNames(division.getRaftConf());
       return new GroupStatus(
           hasConflict(division) ? GroupStatus.CONFLICT : role.name(),
           log.leader(),
@@ -150,12 +158,12 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           info.getCurrentTerm(),
           division.getRaftLog().getLastCommittedIndex(),
           replica.applied().index(),
-          names(voters.kept()),
+          voters.kept(),
           role == RaftPeerRole.LEADER ? 0 : leaderContactMillis(division),
           alive(),
           fault(),
-          names(voters.joining()),
-          names(voters.leaving()));
+          voters.joining(),
+          voters.leaving());
     } catch (IOException gone) {
       return new GroupStatus(
           "CLOSED",
@@ -169,6 +177,20 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           false,
           fault());
     }
+  }
+
+  /** Periodic work asks for every replica's status about ten times a second. */
+  @SuppressWarnings("ReferenceEquality") // A configuration is immutable.
+  private VoterNames voterNames(RaftConfiguration configuration) {
+    var known = voterNames;
+    if (known == null || known.configuration() != configuration) {
+      var rules = VotingRules.of(configuration);
+      known =
+          new VoterNames(
+              configuration, names(rules.kept()), names(rules.joining()), names(rules.leaving()));
+      voterNames = known;
+    }
+    return known;
   }
 
   private boolean hasConflict(RaftServer.Division division) {

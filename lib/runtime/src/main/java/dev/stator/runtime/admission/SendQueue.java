@@ -18,7 +18,7 @@ public final class SendQueue<T extends AdmissionQueue.Entry> {
   private static final int BATCH_MESSAGES_MAX = 512;
 
   /** A batch has this many bytes from each queue, and exceeds that by at most one message each. */
-  private static final long BATCH_BYTES = 256 << 10;
+  public static final long BATCH_BYTES = 256 << 10;
 
   private final Queue<T> small = new ConcurrentLinkedQueue<>();
   private final Queue<T> refused = new ConcurrentLinkedQueue<>();

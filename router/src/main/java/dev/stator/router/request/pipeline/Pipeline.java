@@ -99,7 +99,7 @@ public final class Pipeline {
     this.throttles = new OverloadThrottles(tables, traffic, admission).register(registry);
     this.transactions = new Transactions(storage, capacity, faults, traffic, throttles, registry);
     this.streams = new StreamReads(storage, arn -> tables.stream(arn, authorizer.clock().millis()));
-    this.stats = new TableStatsReader(storage, indexBuilds);
+    this.stats = new TableStatsReader(storage, indexBuilds, tables::map);
     this.vectors = new VectorSearcher(storage, tables);
     this.metrics = new OperationMetrics(tables).register(registry);
   }

@@ -2,16 +2,20 @@ package dev.stator.router.request.pipeline;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.heat.TableLookup;
 import dev.stator.model.table.IndexSchema;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.request.table.TableStats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the item counts and sizes for table descriptions. Thread-safe.
@@ -30,6 +34,7 @@ final class TableStatsReader {
 
   private final StorageClient storage;
   private final Function<Duration, List<IndexBuild>> builds;
+  private final Supplier<ClusterImage> map;
   private final Cache<Integer, Cached> cache =
       Caffeine.newBuilder().maximumSize(CACHED_TABLES_MAX).build();
 
@@ -42,7 +47,11 @@ final class TableStatsReader {
   /**
    * @param builds returns the progress of all index backfills, within the given timeout
    */
-  TableStatsReader(StorageClient storage, Function<Duration, List<IndexBuild>> builds) {
+  TableStatsReader(
+      StorageClient storage,
+      Function<Duration, List<IndexBuild>> builds,
+      Supplier<ClusterImage> map) {
+    this.map = map;
     this.builds = builds;
     this.storage = storage;
   }
@@ -86,6 +95,15 @@ final class TableStatsReader {
   private TableStats fetch(TableRecord table, Duration timeout) {
     var stats = storage.count(table.schema(), timeout);
     cache.put(table.schema().tableId(), new Cached(stats, System.nanoTime()));
+    removeDeleted(cache.asMap().keySet(), map.get());
     return stats;
+  }
+
+  /** Waits until most IDs are of deleted tables, so that the cost for each ID is constant. */
+  static void removeDeleted(Set<Integer> tableIds, ClusterImage image) {
+    if (tableIds.size() > 2 * image.tables().size()) {
+      var tables = TableLookup.of(image);
+      tableIds.removeIf(id -> tables.table(id) == null);
+    }
   }
 }

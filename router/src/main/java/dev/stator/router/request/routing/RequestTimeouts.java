@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * half and all of the timeout.
  *
  * <p>The same thread checks the conditions of longer waits, four times per timeout. Their threads
- * stay parked, however many there are.
+ * stay parked, however many there are. Without any wait, the thread does not tick.
  */
 final class RequestTimeouts implements AutoCloseable {
   private final Scheduler scheduler;
@@ -34,6 +34,7 @@ final class RequestTimeouts implements AutoCloseable {
   private volatile Queue<Wait> arrivals = new ConcurrentLinkedQueue<>();
   private final Queue<LongWait> longWaits = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
+  private volatile boolean idle;
 
   RequestTimeouts(long timeoutMillis, Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -133,6 +134,7 @@ final class RequestTimeouts implements AutoCloseable {
     var wait = new LongWait(condition);
     events.accept(() -> wait.ended.complete(null));
     longWaits.add(wait);
+    wakeIfIdle();
     try {
       if (closed) {
         throw RetryBackoff.shuttingDown();
@@ -158,11 +160,31 @@ final class RequestTimeouts implements AutoCloseable {
       queue = arrivals;
       queue.add(wait);
     } while (queue != arrivals);
+    wakeIfIdle();
+  }
+
+  private void wakeIfIdle() {
+    if (idle) {
+      idle = false;
+      LockSupport.unpark(timer);
+    }
+  }
+
+  /** Sets the flag before it checks the queues, so that no new wait is missed. */
+  private void parkWhileIdle() {
+    idle = true;
+    while (!closed && idle && arrivals.isEmpty() && longWaits.isEmpty()) {
+      LockSupport.park(this);
+    }
+    idle = false;
   }
 
   private void tick() {
     Queue<Wait> seen = new ConcurrentLinkedQueue<>();
     while (!closed) {
+      if (seen.isEmpty()) {
+        parkWhileIdle();
+      }
       int checks = longWaits.isEmpty() ? 1 : 2;
       for (int i = 0; i < checks; i++) {
         scheduler.parkNanos(tickNanos / checks);

@@ -47,6 +47,10 @@ public final class Tables {
     return new Tables(map, keys, other);
   }
 
+  public ClusterImage map() {
+    return map.get();
+  }
+
   public TableKeyChecks keys() {
     return keys;
   }

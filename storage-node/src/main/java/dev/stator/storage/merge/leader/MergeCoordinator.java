@@ -26,6 +26,7 @@ import dev.stator.storage.replica.OrderResults;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.store.StoreClosedException;
+import dev.stator.storage.store.StoreQuery;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -58,6 +59,8 @@ public final class MergeCoordinator implements FeatureService {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration RESUME_INTERVAL = Duration.ofMillis(500);
+  private static final StoreQuery<@Nullable MergeState> STORED_STATE =
+      new StoreQuery<@Nullable MergeState>(MergeFeature::state);
 
   /** The current or last merge of a partition on this node. */
   private final class Work implements MergeControl {
@@ -195,7 +198,7 @@ public final class MergeCoordinator implements FeatureService {
 
   private static @Nullable MergeState unsettled(OpenReplica replica) {
     try {
-      var merge = MergeFeature.state(replica.state().store());
+      var merge = STORED_STATE.on(replica.state().store());
       return merge == null || merge.settled() ? null : merge;
     } catch (ReplicaEmptyException | StoreClosedException e) {
       return null;

@@ -5,6 +5,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreQuery;
 import dev.stator.storage.stream.FeedRows;
 import dev.stator.storage.stream.StreamRows;
 import java.util.HashMap;
@@ -15,6 +16,10 @@ import java.util.Map;
 final class StoredStreams {
   static final KeyRange ALL_RECORDS =
       new KeyRange(Bytes.wrap(StreamRows.RECORD.key()), Bytes.wrap(StreamRows.RECORD.end()));
+
+  /** A flush or compaction can change an estimate, which then shows after the next write. */
+  static final StoreQuery<Map<Integer, Long>> BYTES_AT_LAST_WRITE =
+      new StoreQuery<>(StoredStreams::bytesByTable);
 
   private StoredStreams() {}
 
@@ -31,7 +36,7 @@ final class StoredStreams {
         }
       }
     }
-    return sizes;
+    return Map.copyOf(sizes);
   }
 
   /** Returns the keys of the records that a stream or the change feed still needs. */

@@ -86,8 +86,10 @@ public final class StreamSpace implements FeatureService {
     long startNanos = System.nanoTime();
     var sizes = new HashMap<Long, Map<Integer, Long>>();
     var defined = new HashSet<Integer>();
+    boolean exact = disk.isUnderPressure() || !usage.heldTableIds().isEmpty();
     forEachStore((replica, store) -> {
-      var own = StoredStreams.bytesByTable(store);
+      var own =
+          exact ? StoredStreams.bytesByTable(store) : StoredStreams.BYTES_AT_LAST_WRITE.on(store);
       sizes.put(replica.partition().partitionId(), own);
       own.keySet().stream()
           .filter(id ->
