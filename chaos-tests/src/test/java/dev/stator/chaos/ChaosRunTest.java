@@ -7,6 +7,7 @@ import dev.stator.chaos.Options.PlantedBug;
 import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
+import dev.stator.testing.Search;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
@@ -141,7 +142,7 @@ class ChaosRunTest {
   }
 
   /** The seconds only extend the timeout. */
-  @Soak
+  @Search
   @Test
   void twoHundredPowerCutsLoseNothing() {
     run(
@@ -151,19 +152,19 @@ class ChaosRunTest {
                 + "--election-timeout-ms 500"));
   }
 
-  @Soak
+  @Search
   @Test
   void thirtyMinutesOfCombinedFaultsViolateNothing() {
     run(1_800, words("--faults all --overlap 3 --control-planes 3 --load low"));
   }
 
-  @Soak
+  @Search
   @Test
   void longRunOnASecureClusterViolatesNothing() {
     run(900, "--split-new-tables", "4", "--secure");
   }
 
-  @Soak
+  @Search
   @Test
   void longRunViolatesNothing() {
     run(900, "--split-new-tables", "1");
@@ -175,7 +176,7 @@ class ChaosRunTest {
     run(120, "--reads", "quorum", "--control-planes", "3");
   }
 
-  @Soak
+  @Search
   @Test
   void anAggressiveBalancerAndALostNodeViolateNothing() {
     run(900, "--balancer");

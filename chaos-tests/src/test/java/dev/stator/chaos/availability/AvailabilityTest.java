@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.chaos.ChaosRun;
 import dev.stator.chaos.ToolProcess;
+import dev.stator.testing.Benchmark;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
-import dev.stator.testing.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class AvailabilityTest {
     run(Duration.ofMinutes(15), "--short", "--faults", "router-link,disk-stall");
   }
 
-  @Soak
+  @Benchmark
   @Test
   void noRequestFailsAndHealthNamesTheCauseDuringAMinuteOfEachFault() {
     run(Duration.ofHours(2));

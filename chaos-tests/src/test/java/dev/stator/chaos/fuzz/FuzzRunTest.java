@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.chaos.ToolProcess;
-import dev.stator.testing.Soak;
+import dev.stator.testing.Search;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes a router for two minutes, or for as long as the system property fuzz.seconds says. */
-@Soak
+@Search
 class FuzzRunTest {
   @Test
   void nothingIsFound() {

@@ -2,8 +2,8 @@ package dev.stator.chaos.scale;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Benchmark;
 import dev.stator.testing.Slow;
-import dev.stator.testing.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -41,7 +41,7 @@ class ControlPlaneScaleTest {
   }
 
   @Test
-  @Soak
+  @Benchmark
   void tenTimesTheCluster() throws Exception {
     var small = ScaleRun.measure(data.resolve("small"), 100, 10_000, 20, Duration.ofSeconds(30));
     var large = ScaleRun.measure(data.resolve("large"), 1_000, 100_000, 20, Duration.ofSeconds(30));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.testing.Search;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -82,7 +83,7 @@ class SimulatorTest {
     play(0, SEEDS);
   }
 
-  @Soak
+  @Search
   @Test
   void furtherSeedsPass() throws IOException {
     play(Seeds.get() + SEEDS, SOAK_SEEDS);

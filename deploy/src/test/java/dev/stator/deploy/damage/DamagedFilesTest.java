@@ -11,6 +11,7 @@ import dev.stator.runtime.file.DataFiles;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.testing.Await;
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.FileDamage;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * soak tier takes all.
  */
 @Slow
+@ExtendedInSoak
 class DamagedFilesTest {
   private interface Damage {
     /** Returns whether another round is needed. */

@@ -4,8 +4,20 @@ package dev.stator.testing;
 public final class Tier {
   private Tier() {}
 
-  /** Returns {@code soak} under {@code ./build soak}, and {@code usual} in the other tiers. */
+  /**
+   * Returns {@code soak} under {@code ./build soak} and {@code ./build scenarios}, and {@code
+   * usual} in the other tiers.
+   */
   public static <T> T choose(T usual, T soak) {
-    return "soak".equals(System.getProperty("stator.test.tier")) ? soak : usual;
+    return is("soak") || isScenarioRun() ? soak : usual;
+  }
+
+  /** Returns whether {@code ./build scenarios} runs the test. */
+  public static boolean isScenarioRun() {
+    return is("scenarios");
+  }
+
+  private static boolean is(String tier) {
+    return tier.equals(System.getProperty(ServerJars.TIER_PROPERTY));
   }
 }

@@ -10,6 +10,7 @@ import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.file.StoreFiles;
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.FileDamage;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
@@ -33,6 +34,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
 /** A damaged store, base or snapshot opens with all of its files, or is reported as damaged. */
+@ExtendedInSoak
 class StoreDamageTest {
   private static final int FLUSHES = 3;
 

@@ -1,5 +1,6 @@
 package dev.stator.api.compatibility;
 
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens the recorded data directories of {@code stator cluster start}. */
 @Slow
+@ExtendedInSoak
 final class ClusterDataCompatibilityTest {
   /** Outside the soak tier, only the releases that have no secure directory to open instead. */
   static List<String> clusterDirectories() throws IOException {

@@ -15,6 +15,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.proto.upgrade.UpgradeStatus;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.testing.Await;
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Tier;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.protocols.jsoncore.JsonNode;
  * Outside the soak tier, the control plane has one member and no router is rolled back.
  */
 @Slow
+@ExtendedInSoak
 class RollingUpgradeTest {
   private MixedCluster cluster;
   private ContinuousWriter writer;

@@ -18,6 +18,7 @@ import dev.stator.api.authorization.SecureServer;
 import dev.stator.api.authorization.User;
 import dev.stator.api.console.ConsolePage;
 import dev.stator.api.console.InBrowser;
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** What a user with few permissions sees, and the downloads of her results. */
 @InBrowser
 @ExtendWith(SecureServer.Resolver.class)
+@ExtendedInSoak
 class RestrictedUserConsoleTest {
   private static final String NUMBER = "12345678901234567890123456789012345678";
 

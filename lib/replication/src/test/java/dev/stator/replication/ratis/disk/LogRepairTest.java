@@ -10,6 +10,7 @@ import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.testing.ExtendedInSoak;
 import dev.stator.testing.GoldenBytes;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage at every byte of a group's files, whose segments Ratis has written. */
+@ExtendedInSoak
 class LogRepairTest {
   private static final UUID GROUP = new UUID(1, 2);
   private static final long TERM = 17;
