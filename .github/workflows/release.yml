@@ -30,10 +30,34 @@ jobs:
     needs: version
     uses: ./.github/workflows/platforms.yml
 
+  # Runs the scenarios that have no pass for this version in .ci/scenarios.tsv.
+  scenarios:
+    needs: version
+    timeout-minutes: 350
+    runs-on: ubuntu-24.04
+    container:
+      image: buildpack-deps:bookworm-scm
+      # The fault tests create namespaces and loop devices, and the container tests' Docker daemon creates control groups.
+      options: --privileged --init --cgroupns host --volume /dev:/dev
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The last release is built from the history.
+      - uses: ./.github/actions/setup
+      - run: .ci/run scenarios --minutes 320
+      - uses: actions/upload-artifact@v5
+        if: always()
+        with:
+          name: scenario-results
+          include-hidden-files: true
+          path: |
+            .ci/scenarios.tsv
+            target/scenarios
+
   # Publishes the packages and images that were tested, without building them again.
   publish:
     if: github.event_name == 'push'
-    needs: [tests, platforms]
+    needs: [tests, platforms, scenarios]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -70,6 +70,16 @@ class BuildScriptTest extends ScriptFixture {
     commands.forEach(command -> assertContains(command, " -Dstator.test.tier=" + tier + " "));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "soak --list, only ./build scenarios takes --list",
+    "scenarios --list --reset, only one of --list and --reset",
+    "test --minutes 5, take --minutes"
+  })
+  void anOptionThatDoesNotApplyIsRefused(String arguments, String message) throws IOException {
+    assertContains(run("bash build " + arguments, 2), message);
+  }
+
   private String runTests(String arguments) throws IOException {
     maven("Apache Maven 3.9.0");
     program("deploy/bin/stator", ":");

@@ -85,10 +85,23 @@ final class SoakDiscovery {
     var tasks = new ArrayList<SoakTask>();
     byName.forEach((name, tests) -> {
       var ids = tests.stream().map(TestIdentifier::getUniqueId).toList();
-      tasks.add(
-          new SoakTask(name, jvm, ids, tests.stream().anyMatch(test -> hasTag(test, "soak"))));
+      boolean soakOnly = tests.stream().anyMatch(test -> hasTag(test, "soak"));
+      boolean onePartition = jvm.options().equals(ONE_PARTITION);
+      boolean scenario = tests.stream().anyMatch(test -> isScenario(test.getTags(), onePartition));
+      tasks.add(new SoakTask(name, jvm, ids, soakOnly, scenario));
     });
     return tasks;
+  }
+
+  /** A scenario checks a fixed behaviour that CI does not check in this layout. */
+  static boolean isScenario(Set<TestTag> tags, boolean onePartition) {
+    var names = tags.stream().map(TestTag::getName).toList();
+    if (names.contains("search") || names.contains("benchmark")) {
+      return false;
+    }
+    return names.contains("soak")
+        || names.contains("extended-in-soak")
+        || (onePartition && (names.contains("slow") || names.contains("one-layout")));
   }
 
   /** The soak methods of one class can take hours together, so each is a task. */

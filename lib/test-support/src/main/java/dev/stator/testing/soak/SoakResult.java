@@ -4,7 +4,7 @@ package dev.stator.testing.soak;
 enum SoakResult {
   PASSED,
   FAILED,
-  /** No test failed, but a prerequisite was missing or no test ran. */
+  /** No test failed, but a test was skipped, a prerequisite was missing or no test ran. */
   SKIPPED,
   /** The time limit ended the task. */
   INTERRUPTED,

@@ -1,27 +1,19 @@
 package dev.stator.testing.soak;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
-/** {@code ./build soak --minutes}: runs the tasks that have gone longest without a pass. */
+/** Runs tasks until a deadline, and records each result as soon as the task ends. */
 final class SoakRun {
-  private static final Path REPORTS = Path.of("target/soak");
-
   private final SoakHistory history;
+  private final String release;
   private final String commit;
   private final InstantSource clock;
   private final Runner runner;
@@ -31,46 +23,37 @@ final class SoakRun {
         throws IOException, InterruptedException;
   }
 
-  SoakRun(SoakHistory history, String commit, InstantSource clock, Runner runner) {
+  SoakRun(SoakHistory history, String release, String commit, InstantSource clock, Runner runner) {
     this.history = history;
+    this.release = release;
     this.commit = commit;
     this.clock = clock;
     this.runner = runner;
   }
 
-  /** Takes SECONDS HISTORY COMMIT PATTERNS MODULE... The test JVMs get this JVM's options. */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    var deadline =
-        Instant.now().plusSeconds(Long.parseLong(arguments[0])).minus(WorkerProcess.STOP_TIMEOUT);
-    Logger.getLogger("").setLevel(Level.WARNING); // JUnit logs hints while it discovers tests.
-    var history = new SoakHistory(Path.of(arguments[1]));
-    var tasks = new ArrayList<SoakTask>();
-    // The chaos tests are in the last module, and should start a new history.
-    for (var module : List.of(arguments).subList(4, arguments.length).reversed()) {
-      tasks.addAll(SoakDiscovery.tasks(Path.of(module).toAbsolutePath(), arguments[3]));
-    }
-    var worker =
-        new WorkerProcess(ManagementFactory.getRuntimeMXBean().getInputArguments(), REPORTS);
-    Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
-    var run = new SoakRun(history, arguments[2], InstantSource.system(), worker::run);
-    System.exit(summarize(run.run(tasks, deadline)) ? 0 : 1);
+  /** The order of {@code ./build soak --minutes}. */
+  List<SoakTask> oldestPassFirst(List<SoakTask> tasks) {
+    var order =
+        Comparator.comparing((SoakTask task) -> history.of(task).passed())
+            .thenComparing(task -> !task.soakOnly());
+    return tasks.stream().sorted(order).toList();
   }
 
   /** Returns the result of each task by name, in the order of the run. */
   Map<String, SoakResult> run(List<SoakTask> tasks, Instant deadline)
       throws IOException, InterruptedException {
-    var oldestPassFirst =
-        Comparator.comparing((SoakTask task) -> history.of(task).passed())
-            .thenComparing(task -> !task.soakOnly());
+    var start = clock.instant();
     var results = new LinkedHashMap<String, SoakResult>();
-    for (var task : tasks.stream().sorted(oldestPassFirst).toList()) {
+    for (var task : tasks) {
       var left = Duration.between(clock.instant(), deadline);
       if (!left.isPositive()) {
         results.put(task.name(), SoakResult.NOT_REACHED);
       } else if (history.of(task).needs().compareTo(left) > 0) {
         results.put(task.name(), SoakResult.DEFERRED);
       } else {
-        System.out.print("[" + left.toMinutes() + " min left] " + task.name() + ": ");
+        long minutes = Duration.between(start, clock.instant()).toMinutes();
+        System.out.printf(
+            "[%d/%d, %d min] %s: ", results.size() + 1, tasks.size(), minutes, task.name());
         results.put(task.name(), runTask(task, deadline));
       }
     }
@@ -81,38 +64,21 @@ final class SoakRun {
       throws IOException, InterruptedException {
     var start = clock.instant();
     var result = runner.run(task, () -> !clock.instant().isBefore(deadline));
-    var elapsed = Duration.between(start, clock.instant());
+    var end = clock.instant();
+    var elapsed = Duration.between(start, end);
+    var last = history.of(task);
+    var latest = new SoakHistory.Latest(release, result, end);
+    history.put(
+        task,
+        switch (result) {
+          case PASSED -> new SoakHistory.Entry(end, commit, elapsed, latest);
+          // The margin keeps a task that is too long from using up every run of the same length.
+          case INTERRUPTED ->
+              new SoakHistory.Entry(
+                  last.passed(), last.commit(), elapsed.plus(elapsed.dividedBy(4)), latest);
+          case FAILED, SKIPPED, DEFERRED, NOT_REACHED -> last.with(latest);
+        });
     System.out.println(result + " after " + elapsed.toSeconds() + " s");
-    if (result == SoakResult.PASSED) {
-      history.put(task, new SoakHistory.Entry(clock.instant(), commit, elapsed));
-    } else if (result == SoakResult.INTERRUPTED) {
-      // The margin keeps a task that is too long from using up every run of the same length.
-      var last = history.of(task);
-      var needs = elapsed.plus(elapsed.dividedBy(4));
-      history.put(task, new SoakHistory.Entry(last.passed(), last.commit(), needs));
-    }
     return result;
-  }
-
-  /** Returns whether the run has passed. */
-  private static boolean summarize(Map<String, SoakResult> results) throws IOException {
-    var lines = results.entrySet().stream().map(e -> e.getValue() + " " + e.getKey()).toList();
-    var file = Files.write(Files.createDirectories(REPORTS).resolve("results.txt"), lines);
-    lines.stream().filter(line -> line.matches("(FAILED|SKIPPED) .*")).forEach(System.out::println);
-    for (var result : SoakResult.values()) {
-      System.out.println(result + ": " + Collections.frequency(results.values(), result));
-    }
-    System.out.println("Each result is in " + file + ".");
-    if (results.containsValue(SoakResult.FAILED)) {
-      return false;
-    }
-    if (!results.containsValue(SoakResult.PASSED)) {
-      System.out.println(
-          results.isEmpty()
-              ? "No class or @Soak method matches. Check --only."
-              : "No test passed. Allow more minutes, or run again to continue with other tests.");
-      return false;
-    }
-    return true;
   }
 }

@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param testIds JUnit's unique IDs of the test methods
  * @param soakOnly whether no other tier runs the tests
+ * @param scenario whether {@code ./build scenarios} runs the task
  */
-record SoakTask(String name, Jvm jvm, List<String> testIds, boolean soakOnly) {
+record SoakTask(String name, Jvm jvm, List<String> testIds, boolean soakOnly, boolean scenario) {
   /** Consecutive tasks with equal settings share a JVM, and therefore its shared clusters. */
   record Jvm(Path directory, String classPath, List<String> options) {}
 }

@@ -20,9 +20,12 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class SoakWorker implements TestExecutionListener {
   static final String TEST_PASSED = "[soak] Passed: ";
   static final String TEST_FAILED = "[soak] Failed: ";
+  static final String TEST_SKIPPED = "[soak] Skipped: ";
   static final String TASK_ENDED = "[soak] The task has ended.";
 
   public static void main(String[] arguments) throws IOException {
+    // If the runner is killed, the shutdown hooks of this JVM must still stop the servers.
+    ProcessHandle.current().parent().ifPresent(SoakWorker::exitAfter);
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     int status = 1;
     try (var session = LauncherFactory.openSession()) {
@@ -40,11 +43,25 @@ final class SoakWorker implements TestExecutionListener {
     }
   }
 
+  private static void exitAfter(ProcessHandle runner) {
+    Thread.ofPlatform().daemon().start(() -> {
+      runner.onExit().join();
+      System.exit(1);
+    });
+  }
+
+  @Override
+  public void executionSkipped(TestIdentifier test, String reason) {
+    System.out.println(TEST_SKIPPED + test.getDisplayName() + ": " + reason);
+  }
+
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     if (result.getStatus() == TestExecutionResult.Status.FAILED) {
       System.out.println(TEST_FAILED + test.getDisplayName());
-    } else if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL && test.isTest()) {
+    } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+      System.out.println(TEST_SKIPPED + test.getDisplayName());
+    } else if (test.isTest()) {
       System.out.println(TEST_PASSED + test.getDisplayName());
     }
     result.getThrowable().ifPresent(cause -> cause.printStackTrace(System.out));

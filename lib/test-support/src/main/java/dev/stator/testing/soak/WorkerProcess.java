@@ -87,7 +87,7 @@ final class WorkerProcess implements AutoCloseable {
   private static final class TaskOutput {
     private boolean passed;
     private boolean failed;
-    private boolean lacksPrerequisite;
+    private boolean skipped;
     private boolean ended;
 
     void copy(Process worker, Path report) {
@@ -108,7 +108,7 @@ final class WorkerProcess implements AutoCloseable {
     private synchronized boolean observe(String line) {
       passed |= line.contains(SoakWorker.TEST_PASSED);
       failed |= line.contains(SoakWorker.TEST_FAILED);
-      lacksPrerequisite |= line.startsWith("Prerequisite missing: ");
+      skipped |= line.contains(SoakWorker.TEST_SKIPPED) || line.startsWith("Prerequisite missing: ");
       ended |= line.contains(SoakWorker.TASK_ENDED);
       return ended;
     }
@@ -120,7 +120,7 @@ final class WorkerProcess implements AutoCloseable {
       if (!ended) {
         return interrupted ? SoakResult.INTERRUPTED : SoakResult.FAILED;
       }
-      return passed && !lacksPrerequisite ? SoakResult.PASSED : SoakResult.SKIPPED;
+      return passed && !skipped ? SoakResult.PASSED : SoakResult.SKIPPED;
     }
   }
 }

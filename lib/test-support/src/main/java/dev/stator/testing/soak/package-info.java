@@ -1,4 +1,4 @@
-/** Runs the soak tier within a time limit, and resumes it in later runs. Start at SoakRun. */
+/** Runs the scenarios or the soak tier, and resumes them in later runs. Start at SoakCommand. */
 @NullMarked
 package dev.stator.testing.soak;
 

@@ -2,6 +2,7 @@ package dev.stator.testing.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -38,13 +39,19 @@ class SoakRunTest {
     assertEquals("{f10=FAILED, a10=PASSED, b10=PASSED}", run(100, "a10", "f10", "b10"));
   }
 
+  @Test
+  void aHistoryWithoutResultsStillOrdersTheRun() throws Exception {
+    var file = Files.createDirectory(directory.resolve("cache")).resolve("history");
+    Files.writeString(file, "a10\t1970-01-01T00:01:00Z\tcommit\t10\n");
+    assertEquals("{b10=PASSED, a10=PASSED}", run(100, "a10", "b10"));
+  }
+
   private String run(int seconds, String... names) throws Exception {
     var jvm = new SoakTask.Jvm(directory, "", List.of());
-    var tasks = Stream.of(names).map(name -> new SoakTask(name, jvm, List.of(), true)).toList();
+    var tasks = Stream.of(names).map(name -> new SoakTask(name, jvm, List.of(), true, true)).toList();
     var history = new SoakHistory(directory.resolve("cache/history"));
-    return new SoakRun(history, "commit", () -> now, this::simulate)
-        .run(tasks, now.plusSeconds(seconds))
-        .toString();
+    var run = new SoakRun(history, "1.0.0", "commit", () -> now, this::simulate);
+    return run.run(run.oldestPassFirst(tasks), now.plusSeconds(seconds)).toString();
   }
 
   private SoakResult simulate(SoakTask task, BooleanSupplier timeIsUp) {

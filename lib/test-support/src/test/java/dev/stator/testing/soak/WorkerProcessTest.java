@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,12 @@ class WorkerProcessTest {
     @Test
     void skips() {
       Assumptions.abort();
+    }
+
+    @Disabled("The worker must report it")
+    @Test
+    void isDisabled() {
+      fail("a disabled test ran");
     }
 
     @Test
@@ -71,6 +78,8 @@ class WorkerProcessTest {
   void onlyATaskThatEndsWithoutAFailurePasses() throws Exception {
     assertEquals(SoakResult.PASSED, run("passes"));
     assertEquals(SoakResult.SKIPPED, run("skips"));
+    assertEquals(SoakResult.SKIPPED, run("passes", "skips"));
+    assertEquals(SoakResult.SKIPPED, run("passes", "isDisabled"));
     assertEquals(SoakResult.FAILED, run("passes", "fails"));
     assertTrue(Files.readString(directory.resolve("task.log")).contains("the reason"));
     assertEquals(SoakResult.FAILED, run("passes", "exits"));
@@ -111,6 +120,6 @@ class WorkerProcessTest {
     var ids = Stream.of(methods).map(method -> prefix + method + "()]").toList();
     var jvm = new SoakTask.Jvm(directory, ".", List.of("-Dsample=true"));
     return worker.run(
-        new SoakTask("task", jvm, ids, true), () -> Files.exists(directory.resolve("pid")));
+        new SoakTask("task", jvm, ids, true, true), () -> Files.exists(directory.resolve("pid")));
   }
 }

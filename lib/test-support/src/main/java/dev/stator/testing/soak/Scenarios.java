@@ -1,0 +1,123 @@
+package dev.stator.testing.soak;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The selected scenarios, and which of them a release still needs.
+ *
+ * <p>A pass counts for the release in which it was recorded, at every later commit, until it is
+ * reset. The results of other releases do not count.
+ */
+final class Scenarios {
+  static final int ALL_PASSED = 0;
+  static final int FAILED_OR_SKIPPED = 1;
+  static final int SOME_OUTSTANDING = 3;
+
+  enum State {
+    PASSED,
+    /** The scenario has not run to its end for this release, or it was reset. */
+    OUTSTANDING,
+    SKIPPED,
+    FAILED
+  }
+
+  private final SoakHistory history;
+  private final String release;
+  private final List<SoakTask> tasks;
+
+  Scenarios(SoakHistory history, String release, List<SoakTask> tasks) {
+    this.history = history;
+    this.release = release;
+    this.tasks = tasks;
+  }
+
+  State state(SoakTask task) {
+    var latest = history.of(task).latest();
+    if (!latest.release().equals(release)) {
+      return State.OUTSTANDING;
+    }
+    return switch (latest.result()) {
+      case PASSED -> State.PASSED;
+      case FAILED -> State.FAILED;
+      case SKIPPED -> State.SKIPPED;
+      case INTERRUPTED, DEFERRED, NOT_REACHED -> State.OUTSTANDING;
+    };
+  }
+
+  /** Returns the scenarios to run. Failures come last, so that they cannot use up every run. */
+  List<SoakTask> remaining() {
+    return tasks.stream()
+        .filter(task -> state(task) != State.PASSED)
+        .sorted(Comparator.comparing(this::state))
+        .toList();
+  }
+
+  /** Makes the scenarios outstanding, and keeps the commit and duration of their last pass. */
+  void reset(Instant now) throws IOException {
+    var notRun = new SoakHistory.Latest(release, SoakResult.NOT_REACHED, now);
+    for (var task : tasks) {
+      if (state(task) != State.OUTSTANDING) {
+        history.put(task, history.of(task).with(notRun));
+      }
+    }
+  }
+
+  /** Returns a line for each scenario in one of the states. */
+  List<String> list(State... states) {
+    return remaining().stream()
+        .filter(task -> List.of(states).contains(state(task)))
+        .map(this::describe)
+        .toList();
+  }
+
+  private String describe(SoakTask task) {
+    var entry = history.of(task);
+    var line = state(task) + " " + task.name();
+    return entry.passed().equals(Instant.EPOCH)
+        ? line
+        : line + " (" + entry.needs().toSeconds() + " s, last passed at " + entry.commit() + ")";
+  }
+
+  String summary() {
+    var totals =
+        "Release %s: %d of %d scenarios passed in %d min, %d failed, %d skipped, %d outstanding."
+            .formatted(
+                release,
+                count(State.PASSED),
+                tasks.size(),
+                minutes(tasks.stream().filter(task -> state(task) == State.PASSED).toList()),
+                count(State.FAILED),
+                count(State.SKIPPED),
+                count(State.OUTSTANDING));
+    var remaining = remaining();
+    if (remaining.isEmpty()) {
+      return totals;
+    }
+    long unknown = remaining.stream().filter(task -> history.of(task).needs().isZero()).count();
+    return totals
+        + "\nThe rest needs about %d min, plus %d scenarios without a recorded duration."
+            .formatted(minutes(remaining), unknown);
+  }
+
+  int exitCode() {
+    if (count(State.FAILED) + count(State.SKIPPED) > 0) {
+      return FAILED_OR_SKIPPED;
+    }
+    return count(State.OUTSTANDING) > 0 ? SOME_OUTSTANDING : ALL_PASSED;
+  }
+
+  private long count(State state) {
+    return tasks.stream().filter(task -> state(task) == state).count();
+  }
+
+  private long minutes(List<SoakTask> selected) {
+    return selected.stream()
+        .map(task -> history.of(task).needs())
+        .reduce(Duration.ZERO, Duration::plus)
+        .toMinutes();
+  }
+}
