@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
   private static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";
+  private static final Set<MistakeKind> DIRECTORY_MISTAKES =
+      Set.of(
+          MistakeKind.EMPTY_DIRECTORY,
+          MistakeKind.SWAPPED_DIRECTORY,
+          MistakeKind.READ_ONLY_DIRECTORY,
+          MistakeKind.COPIED_DIRECTORY,
+          MistakeKind.OLD_COPY);
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -92,18 +101,39 @@ class ChaosRunTest {
             "--control-planes 1 --mistakes empty-directory:nodes,swapped-directory:node" + LIGHT));
   }
 
-  /** The seconds only extend the timeout. */
   @Soak
   @ParameterizedTest
-  @MethodSource("mistakesInBothLayouts")
-  void undoingAMistakeInEveryScopeLosesNothing(String flags) {
-    run(600, words(flags + " --load low"));
+  @ValueSource(booleans = {false, true})
+  void undoingAWrongDirectoryLosesNothing(boolean servers) {
+    undoInEveryScope(servers, DIRECTORY_MISTAKES::contains);
   }
 
-  private static Stream<String> mistakesInBothLayouts() {
-    return Stream.of(MistakeKind.values())
-        .map(kind -> "--mistakes " + Options.shown(kind))
-        .flatMap(flags -> Stream.of(flags, flags + " --servers"));
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingWrongKeysLosesNothing(boolean servers) {
+    undoInEveryScope(servers, MistakeKind::needsKeys);
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingADowngradeLosesNothing(boolean servers) {
+    undoInEveryScope(servers, kind -> kind == MistakeKind.PREVIOUS_BINARY);
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingAWrongSettingLosesNothing(boolean servers) {
+    undoInEveryScope(servers, kind -> !DIRECTORY_MISTAKES.contains(kind) && !kind.needsKeys() && kind != MistakeKind.PREVIOUS_BINARY);
+  }
+
+  /** Makes the mistakes one after another in one cluster. The seconds only extend the timeout. */
+  private static void undoInEveryScope(boolean servers, Predicate<MistakeKind> selected) {
+    var kinds = Stream.of(MistakeKind.values()).filter(selected).map(Options::shown).toList();
+    var flags = "--load low --mistakes " + String.join(",", kinds) + (servers ? " --servers" : "");
+    run(600 * kinds.size(), words(flags));
   }
 
   @Soak
