@@ -11,6 +11,7 @@ import dev.stator.testing.Search;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ class ChaosRunTest {
           MistakeKind.READ_ONLY_DIRECTORY,
           MistakeKind.COPIED_DIRECTORY,
           MistakeKind.OLD_COPY);
+
+  /** A shorter run also injects every fault, and continues until each checker has enough work. */
+  private static final int FEATURE_SECONDS = Tier.isScenarioRun() ? 120 : 300;
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -215,19 +219,19 @@ class ChaosRunTest {
   @Soak
   @Test
   void backupsAndRestoresAgreeWithTheHistory() {
-    run(300, "--restores", "--secure", "--control-planes", "3");
+    run(FEATURE_SECONDS, "--restores", "--secure", "--control-planes", "3");
   }
 
   @Soak
   @Test
   void vectorSearchesAgreeWithExactSearch() {
-    run(300, "--vectors", "--secure", "--load", "minimal");
+    run(FEATURE_SECONDS, "--vectors", "--secure", "--load", "minimal");
   }
 
   @Soak
   @Test
   void cachedReadsKeepTheStalenessBound() {
-    run(300, "--cache", "--secure", "--split-new-tables", "4");
+    run(FEATURE_SECONDS, "--cache", "--secure", "--split-new-tables", "4");
   }
 
   @Soak
@@ -259,6 +263,10 @@ class ChaosRunTest {
     var result =
         ToolProcess.run(ChaosRun.class, START_AND_CHECK_TIMEOUT.plusSeconds(seconds), arguments);
     Prerequisites.require(result.exitCode() != ChaosRun.UNABLE, result.output());
+    if (Tier.isScenarioRun() && result.exitCode() == ChaosRun.FINE) {
+      // A run omits the faults that the machine cannot inject, so it is incomplete.
+      Prerequisites.require(!result.output().contains("SKIPPED fault"), result.output());
+    }
     return result;
   }
 }
