@@ -130,7 +130,12 @@ class ChaosRunTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void undoingAWrongSettingLosesNothing(boolean servers) {
-    undoInEveryScope(servers, kind -> !DIRECTORY_MISTAKES.contains(kind) && !kind.needsKeys() && kind != MistakeKind.PREVIOUS_BINARY);
+    undoInEveryScope(
+        servers,
+        kind ->
+            !DIRECTORY_MISTAKES.contains(kind)
+                && !kind.needsKeys()
+                && kind != MistakeKind.PREVIOUS_BINARY);
   }
 
   /** Makes the mistakes one after another in one cluster. The seconds only extend the timeout. */

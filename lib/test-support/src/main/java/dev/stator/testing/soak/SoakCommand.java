@@ -89,18 +89,20 @@ final class SoakCommand {
         new WorkerProcess(ManagementFactory.getRuntimeMXBean().getInputArguments(), reports);
     var stopping = new AtomicBoolean();
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> {
-          stopping.set(true);
-          worker.close();
-        }));
-    SoakRun.Runner runner = (task, timeIsUp) -> {
-      var result = worker.run(task, timeIsUp);
-      if (stopping.get()) {
-        // A signal has ended the task, which is no failure. This call waits for the shutdown.
-        System.exit(1);
-      }
-      return result;
-    };
+        .addShutdownHook(
+            new Thread(() -> {
+              stopping.set(true);
+              worker.close();
+            }));
+    SoakRun.Runner runner =
+        (task, timeIsUp) -> {
+          var result = worker.run(task, timeIsUp);
+          if (stopping.get()) {
+            // A signal has ended the task, which is no failure. This call waits for the shutdown.
+            System.exit(1);
+          }
+          return result;
+        };
     return new SoakRun(history, release, commit, InstantSource.system(), runner);
   }
 

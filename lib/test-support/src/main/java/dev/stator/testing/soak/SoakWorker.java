@@ -44,10 +44,12 @@ final class SoakWorker implements TestExecutionListener {
   }
 
   private static void exitAfter(ProcessHandle runner) {
-    Thread.ofPlatform().daemon().start(() -> {
-      runner.onExit().join();
-      System.exit(1);
-    });
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          runner.onExit().join();
+          System.exit(1);
+        });
   }
 
   @Override

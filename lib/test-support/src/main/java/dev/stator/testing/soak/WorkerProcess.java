@@ -108,7 +108,8 @@ final class WorkerProcess implements AutoCloseable {
     private synchronized boolean observe(String line) {
       passed |= line.contains(SoakWorker.TEST_PASSED);
       failed |= line.contains(SoakWorker.TEST_FAILED);
-      skipped |= line.contains(SoakWorker.TEST_SKIPPED) || line.startsWith("Prerequisite missing: ");
+      skipped |=
+          line.contains(SoakWorker.TEST_SKIPPED) || line.startsWith("Prerequisite missing: ");
       ended |= line.contains(SoakWorker.TASK_ENDED);
       return ended;
     }
