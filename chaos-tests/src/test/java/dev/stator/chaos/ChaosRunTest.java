@@ -7,13 +7,17 @@ import dev.stator.chaos.Options.PlantedBug;
 import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
+import dev.stator.testing.Search;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +34,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
   private static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";
+  private static final Set<MistakeKind> DIRECTORY_MISTAKES =
+      Set.of(
+          MistakeKind.EMPTY_DIRECTORY,
+          MistakeKind.SWAPPED_DIRECTORY,
+          MistakeKind.READ_ONLY_DIRECTORY,
+          MistakeKind.COPIED_DIRECTORY,
+          MistakeKind.OLD_COPY);
+
+  /** A shorter run also injects every fault, and continues until each checker has enough work. */
+  private static final int FEATURE_SECONDS = Tier.isScenarioRun() ? 120 : 300;
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -91,18 +105,44 @@ class ChaosRunTest {
             "--control-planes 1 --mistakes empty-directory:nodes,swapped-directory:node" + LIGHT));
   }
 
-  /** The seconds only extend the timeout. */
   @Soak
   @ParameterizedTest
-  @MethodSource("mistakesInBothLayouts")
-  void undoingAMistakeInEveryScopeLosesNothing(String flags) {
-    run(600, words(flags + " --load low"));
+  @ValueSource(booleans = {false, true})
+  void undoingAWrongDirectoryLosesNothing(boolean servers) {
+    undoInEveryScope(servers, DIRECTORY_MISTAKES::contains);
   }
 
-  private static Stream<String> mistakesInBothLayouts() {
-    return Stream.of(MistakeKind.values())
-        .map(kind -> "--mistakes " + Options.shown(kind))
-        .flatMap(flags -> Stream.of(flags, flags + " --servers"));
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingWrongKeysLosesNothing(boolean servers) {
+    undoInEveryScope(servers, MistakeKind::needsKeys);
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingADowngradeLosesNothing(boolean servers) {
+    undoInEveryScope(servers, kind -> kind == MistakeKind.PREVIOUS_BINARY);
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoingAWrongSettingLosesNothing(boolean servers) {
+    undoInEveryScope(
+        servers,
+        kind ->
+            !DIRECTORY_MISTAKES.contains(kind)
+                && !kind.needsKeys()
+                && kind != MistakeKind.PREVIOUS_BINARY);
+  }
+
+  /** Makes the mistakes one after another in one cluster. The seconds only extend the timeout. */
+  private static void undoInEveryScope(boolean servers, Predicate<MistakeKind> selected) {
+    var kinds = Stream.of(MistakeKind.values()).filter(selected).map(Options::shown).toList();
+    var flags = "--load low --mistakes " + String.join(",", kinds) + (servers ? " --servers" : "");
+    run(600 * kinds.size(), words(flags));
   }
 
   @Soak
@@ -141,7 +181,7 @@ class ChaosRunTest {
   }
 
   /** The seconds only extend the timeout. */
-  @Soak
+  @Search
   @Test
   void twoHundredPowerCutsLoseNothing() {
     run(
@@ -151,19 +191,19 @@ class ChaosRunTest {
                 + "--election-timeout-ms 500"));
   }
 
-  @Soak
+  @Search
   @Test
   void thirtyMinutesOfCombinedFaultsViolateNothing() {
     run(1_800, words("--faults all --overlap 3 --control-planes 3 --load low"));
   }
 
-  @Soak
+  @Search
   @Test
   void longRunOnASecureClusterViolatesNothing() {
     run(900, "--split-new-tables", "4", "--secure");
   }
 
-  @Soak
+  @Search
   @Test
   void longRunViolatesNothing() {
     run(900, "--split-new-tables", "1");
@@ -175,7 +215,7 @@ class ChaosRunTest {
     run(120, "--reads", "quorum", "--control-planes", "3");
   }
 
-  @Soak
+  @Search
   @Test
   void anAggressiveBalancerAndALostNodeViolateNothing() {
     run(900, "--balancer");
@@ -184,19 +224,19 @@ class ChaosRunTest {
   @Soak
   @Test
   void backupsAndRestoresAgreeWithTheHistory() {
-    run(300, "--restores", "--secure", "--control-planes", "3");
+    run(FEATURE_SECONDS, "--restores", "--secure", "--control-planes", "3");
   }
 
   @Soak
   @Test
   void vectorSearchesAgreeWithExactSearch() {
-    run(300, "--vectors", "--secure", "--load", "minimal");
+    run(FEATURE_SECONDS, "--vectors", "--secure", "--load", "minimal");
   }
 
   @Soak
   @Test
   void cachedReadsKeepTheStalenessBound() {
-    run(300, "--cache", "--secure", "--split-new-tables", "4");
+    run(FEATURE_SECONDS, "--cache", "--secure", "--split-new-tables", "4");
   }
 
   @Soak
@@ -228,6 +268,10 @@ class ChaosRunTest {
     var result =
         ToolProcess.run(ChaosRun.class, START_AND_CHECK_TIMEOUT.plusSeconds(seconds), arguments);
     Prerequisites.require(result.exitCode() != ChaosRun.UNABLE, result.output());
+    if (Tier.isScenarioRun() && result.exitCode() == ChaosRun.FINE) {
+      // A run omits the faults that the machine cannot inject, so it is incomplete.
+      Prerequisites.require(!result.output().contains("SKIPPED fault"), result.output());
+    }
     return result;
   }
 }
