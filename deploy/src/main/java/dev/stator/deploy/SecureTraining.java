@@ -64,10 +64,7 @@ final class SecureTraining {
     }
     String workload = folder.resolve(RESOURCES.getFirst()).toString();
     var load = List.of("workload", "run", workload, "--endpoint=" + addresses(endpoints), security);
-    // On a busy machine requests can fail, which gives 1 and is no reason to fail the build.
-    if (Main.run(load) > 1) {
-      throw new IOException("the training's workload is invalid");
-    }
+    require(load);
   }
 
   private static String addresses(List<Integer> ports) {

@@ -39,6 +39,7 @@ public final class YoungGeneration implements AutoCloseable {
    */
   private static final int PERIOD_INTERVALS = 20;
 
+  private static final int BUSY_PERIODS = 2;
   private static final long BUSY_PERIOD_MILLIS = INTERVAL.toMillis() * PERIOD_INTERVALS / 100;
 
   /** The pause grows with the live data, so the collection is not left until there is more. */
@@ -123,7 +124,7 @@ public final class YoungGeneration implements AutoCloseable {
     }
     previous = now;
     busyIntervals = busy ? busyIntervals + 1 : 0;
-    if (Math.max(busyIntervals, busyPeriods) < BUSY_INTERVALS && now.oldBytes() < OLD_BYTES_MAX) {
+    if (busyIntervals < BUSY_INTERVALS && busyPeriods < BUSY_PERIODS && now.oldBytes() < OLD_BYTES_MAX) {
       return false;
     }
     LoggerFactory.getLogger(YoungGeneration.class)

@@ -43,5 +43,7 @@ patterns:
   put:
     weight: 2
     PutItem: {TableName: Orders, Item: *order}
+# A busy machine may serve few requests. The build fails only if the servers hardly work.
+expect: {sent: 1%, failed: 90%}
 stages:
   - {rate: 50..600, for: 25s}

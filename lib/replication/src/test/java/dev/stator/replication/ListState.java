@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,9 @@ public final class ListState implements ReplicatedState<String> {
 
   /** Set to false before a stop, to lose what a crash would lose. */
   volatile boolean flushes = true;
+
+  /** Stands for the cluster version. */
+  public volatile BooleanSupplier extensionsAllowed = () -> true;
 
   /** What a state has made durable. */
   public static final class Disk {
@@ -145,7 +149,7 @@ public final class ListState implements ReplicatedState<String> {
 
   @Override
   public boolean mayExtendLease() {
-    return true;
+    return extensionsAllowed.getAsBoolean();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.stator.storage.split;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.PeerAddress;
@@ -34,6 +36,11 @@ final class ChildReconciler {
    */
   private static final long FAST_POLL_MILLIS = 50;
 
+  /** A closed child gets no new base, so its directory is checked only this rarely. */
+  private static final int ROUNDS_PER_RECHECK = 120;
+
+  private final Set<Long> closedWithoutBase = new HashSet<>();
+  private long rounds;
   private final String nodeId;
   private final Replicas replicas;
   private final ChildReplicas children;
@@ -48,6 +55,9 @@ final class ChildReconciler {
 
   /** Takes the next step for every child. Returns the delay until the next run. */
   Duration reconcile() {
+    if (++rounds % ROUNDS_PER_RECHECK == 0) {
+      closedWithoutBase.clear();
+    }
     boolean soon = false;
     for (var parent : replicas.all()) {
       for (var child : parent.state().reader().children()) {
@@ -60,8 +70,12 @@ final class ChildReconciler {
   private boolean reconcile(OpenReplica parent, StoredChild child) {
     long term = parent.partition().log().servingTerm();
     boolean leads = term != 0;
-    if (parent.folder().hasBase(child.childId())) {
-      bootstrap(parent, child, leads);
+    if (child.open() || !closedWithoutBase.contains(child.childId())) {
+      if (parent.folder().hasBase(child.childId())) {
+        bootstrap(parent, child, leads);
+      } else if (!child.open()) {
+        closedWithoutBase.add(child.childId());
+      }
     }
     boolean committed = hasCommitted(child);
     if (committed) {

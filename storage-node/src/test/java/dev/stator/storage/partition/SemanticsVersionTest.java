@@ -1,5 +1,7 @@
 package dev.stator.storage.partition;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +35,16 @@ class SemanticsVersionTest {
   @AfterEach
   void close() {
     resources.close();
+  }
+
+  @Test
+  void aLeaseIsExtendedOnlyOnceNoEarlierReleaseCanJoin() throws Exception {
+    try (var replica = TestReplica.make(root.resolve("partition"), resources)) {
+      PartitionHistory.done(replica, new LogCommand.RaiseSemanticsVersion(4));
+      assertFalse(replica.current().mayExtendLease());
+      PartitionHistory.done(replica, new LogCommand.RaiseSemanticsVersion(5));
+      assertTrue(replica.current().mayExtendLease());
+    }
   }
 
   @Test

@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class MetadataArchiver implements ControlService {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataArchiver.class);
   private static final Duration OBSERVE_PAUSE = Duration.ofMillis(50);
+
+  /** A change of the map ends this wait. Other changes, such as a new trigger, may not. */
+  private static final Duration IDLE_WAIT = Duration.ofMillis(250);
+
   private static final Duration STORE_INTERVAL = Duration.ofMillis(500);
 
   /** Also bounds the versions of a period's head in a versioned bucket. */
@@ -115,6 +119,8 @@ public final class MetadataArchiver implements ControlService {
       var pause = Poll.of(Poll.NO_TIMEOUT, OBSERVE_PAUSE);
       var known = first;
       while (pause.pause()) {
+        long version = known.image().version();
+        var _ = services.map().await(image -> image.version() != version, IDLE_WAIT);
         long now = services.clock().millis();
         var current = services.metadata().get();
         boolean same =

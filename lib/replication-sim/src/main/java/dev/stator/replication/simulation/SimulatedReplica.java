@@ -39,6 +39,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   private final Simulation world;
   private final long generation;
   private final String maker;
+  private final boolean earlierRelease;
   private final SimulatedLeaseRule leaseRule;
   private final Replica<R> replica;
   private final Map<Long, Receipt> receipts = new TreeMap<>();
@@ -81,7 +82,9 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     this.log = log;
     this.awake = log.voters().surelyHave(id());
     var context = world.context(process);
-    this.leaseRule = UnsafeLeaseRules.create(world.options().variant(), context);
+    this.earlierRelease = world.usesEarlierRelease(process.id);
+    var variant = earlierRelease ? LeaseVariant.NO_WAIT_AFTER_VOTER_CHANGE : world.options().variant();
+    this.leaseRule = UnsafeLeaseRules.create(variant, context);
     this.replica = new Replica<>(state, this, context, leaseRule);
     log.forgetArrivals();
     var position = replica.open();
@@ -283,6 +286,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   @Override
   public void extendLease(LeaseExtension asked, Consumer<Boolean> granted) {
     if (leads()
+        && !earlierRelease
         && asked.term() == term()
         && !log.voters().joint()
         && log.votersIndex() <= committed) {
@@ -293,7 +297,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   boolean grantLease(LeaseExtension asked) {
-    return replica.grantLease(asked);
+    return !earlierRelease && replica.grantLease(asked);
   }
 
   // --- ReplicatedLog ---

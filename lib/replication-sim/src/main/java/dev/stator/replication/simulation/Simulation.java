@@ -1,5 +1,7 @@
 package dev.stator.replication.simulation;
 
+import java.util.TreeSet;
+import java.util.Set;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
 import dev.stator.replication.lease.LeaseTimes;
@@ -49,6 +51,7 @@ public final class Simulation {
   private final Map<String, SimulatedProcess> processes = new TreeMap<>();
   private final Map<UUID, SimulatedGroup> groups = new TreeMap<>();
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+  private final Set<String> earlierRelease = new TreeSet<>();
   private Consumer<String> restart = node -> {};
   private long nowNanos;
   private long timersMade;
@@ -74,6 +77,22 @@ public final class Simulation {
    */
   public void onCrash(Consumer<String> action) {
     restart = action;
+  }
+
+  /**
+   * Chooses the release with which a node opens its replicas from now on. One before version 5
+   * refuses lease extensions, and does not wait for them after it has become a voter.
+   */
+  public void useEarlierRelease(String nodeId, boolean earlier) {
+    if (earlier) {
+      earlierRelease.add(nodeId);
+    } else {
+      earlierRelease.remove(nodeId);
+    }
+  }
+
+  boolean usesEarlierRelease(String nodeId) {
+    return earlierRelease.contains(nodeId);
   }
 
   /** Starts a process, for the first time or after a crash. Its logs are still there. */

@@ -106,6 +106,13 @@ class LeaseStoriesTest {
     }
   }
 
+  @Test
+  void aNewVoterOfAnEarlierReleaseIsSafeOnlyWithoutExtensions() {
+    var story = Story.NO_WAIT_AFTER_VOTER_CHANGE;
+    assertNotNull(story.play(new Stage(LeaseVariant.SAFE).withEarlierRelease("D", true)).stale());
+    assertNull(story.play(new Stage(LeaseVariant.SAFE).withEarlierRelease("D", false)).stale());
+  }
+
   /** Else a stage on which nobody ever serves would pass every test of the safe rule. */
   @ParameterizedTest
   @EnumSource(names = {"SAFE"})

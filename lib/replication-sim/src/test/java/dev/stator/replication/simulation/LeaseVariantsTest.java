@@ -1,5 +1,7 @@
 package dev.stator.replication.simulation;
 
+import java.util.TreeSet;
+import java.util.Set;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -66,6 +68,18 @@ class LeaseVariantsTest {
     assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
   }
 
+  /** Nodes are upgraded one by one, and extensions begin when the last has restarted. */
+  @Test
+  void aRollingUpgradeNeverAnswersStale() {
+    int finalized = 0;
+    for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS).toArray()) {
+      var run = Run.withFewWrites(seed, LeaseVariant.SAFE).upgrading();
+      assertNull(run.go(), "seed " + seed);
+      finalized += run.outdated.isEmpty() && run.served > 0 ? 1 : 0;
+    }
+    assertTrue(finalized > SAFE_SEEDS / 4, "hardly any upgrade was finalized: " + finalized);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"EXTENSION_BY_MAJORITY", "EXTENSION_WITHOUT_WAIT"})
   void variantOfExtensionsIsCaught(LeaseVariant variant) {
@@ -115,6 +129,7 @@ class LeaseVariantsTest {
     private final Map<String, ListState.Disk> disks = new TreeMap<>();
     private final Map<String, ListState> states = new TreeMap<>();
     private final Map<String, ReplicatedLog<String>> logs = new TreeMap<>();
+    private final Set<String> outdated = new TreeSet<>();
     private final boolean fewWrites;
     private long floor = -1;
     private long writtenTerm;
@@ -133,6 +148,24 @@ class LeaseVariantsTest {
       run.start("n4");
       run.world.later(MOVE_INTERVAL_NANOS, run::move);
       return run;
+    }
+
+    /** Starts all nodes again with an earlier release, and upgrades each at a random time. */
+    Run upgrading() {
+      for (var node : disks.keySet()) {
+        world.useEarlierRelease(node, true);
+        world.crash(node);
+        start(node);
+        world.later(world.random().nextLong(2 * MOVE_INTERVAL_NANOS), () -> upgrade(node));
+      }
+      return this;
+    }
+
+    private void upgrade(String node) {
+      world.useEarlierRelease(node, false);
+      if (world.alive(node)) {
+        world.crashForAWhile(node);
+      }
     }
 
     private void move() {
@@ -189,6 +222,12 @@ class LeaseVariantsTest {
       }
       var state = new ListState(disk, states);
       states.put(node, state);
+      state.extensionsAllowed = outdated::isEmpty;
+      if (world.usesEarlierRelease(node)) {
+        outdated.add(node);
+      } else {
+        outdated.remove(node);
+      }
       try {
         ReplicatedLog<String> log =
             world.start(node).open(groupId, node.equals("n4") ? List.of() : peers, state);

@@ -95,6 +95,13 @@ final class Stage {
     }
   }
 
+  /** Makes a node that has not started yet use a release before version 5. */
+  Stage withEarlierRelease(String node, boolean extensionsAllowed) {
+    world.useEarlierRelease(node, true);
+    parent.states.values().forEach(state -> state.extensionsAllowed = () -> extensionsAllowed);
+    return this;
+  }
+
   // --- What a script says ---
 
   void start(String node) {

@@ -179,6 +179,14 @@ final class RequestTimeouts implements AutoCloseable {
     idle = false;
   }
 
+  /** A late {@link #wakeIfIdle} must not shorten a tick. */
+  private void pause(long nanos) {
+    long endNanos = scheduler.nanoTime() + nanos;
+    for (long left = nanos; left > 0 && !closed; left = endNanos - scheduler.nanoTime()) {
+      scheduler.parkNanos(left);
+    }
+  }
+
   private void tick() {
     Queue<Wait> seen = new ConcurrentLinkedQueue<>();
     while (!closed) {
@@ -187,7 +195,7 @@ final class RequestTimeouts implements AutoCloseable {
       }
       int checks = longWaits.isEmpty() ? 1 : 2;
       for (int i = 0; i < checks; i++) {
-        scheduler.parkNanos(tickNanos / checks);
+        pause(tickNanos / checks);
         longWaits.removeIf(LongWait::check);
       }
       seen.forEach(Wait::end);

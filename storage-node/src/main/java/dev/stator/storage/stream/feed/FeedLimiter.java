@@ -1,5 +1,6 @@
 package dev.stator.storage.stream.feed;
 
+import dev.stator.storage.store.StoreQuery;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -52,6 +53,11 @@ public final class FeedLimiter implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(FeedLimiter.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final StoreQuery<Long> BACKLOG_BYTES =
+      new StoreQuery<>(store -> FeedRows.shards(store).stream().mapToLong(StoredFeedShard::backlogBytes).sum());
+  private static final StoreQuery<List<StoredConsumer>> CONSUMERS =
+      new StoreQuery<>(store -> List.copyOf(FeedRows.consumers(store)));
 
   private final Replicas replicas;
   private final LongSupplier physicalMillis;
@@ -163,7 +169,7 @@ public final class FeedLimiter implements FeatureService {
     // A cluster backup has a consumer with the same name on every table.
     var abandoned = new HashMap<String, Boolean>();
     var store = replica.state().reader().store();
-    for (var consumer : FeedRows.consumers(store)) {
+    for (var consumer : CONSUMERS.on(store)) {
       var key = consumer.key();
       if (map.version() > 0
           && (abandoned.computeIfAbsent(
@@ -189,7 +195,7 @@ public final class FeedLimiter implements FeatureService {
   }
 
   private static boolean hasAbandonedConsumer(PartitionStore store, long idleBeforeMillis) {
-    return FeedRows.consumers(store).stream()
+    return CONSUMERS.on(store).stream()
         .filter(consumer -> consumer.activeButIdle(idleBeforeMillis))
         .anyMatch(consumer -> !isRecording(store, consumer));
   }
@@ -200,7 +206,7 @@ public final class FeedLimiter implements FeatureService {
   }
 
   static long backlogBytes(PartitionStore store) {
-    return FeedRows.shards(store).stream().mapToLong(StoredFeedShard::backlogBytes).sum();
+    return BACKLOG_BYTES.on(store);
   }
 
   private static StreamFeature feature(OpenReplica replica) {

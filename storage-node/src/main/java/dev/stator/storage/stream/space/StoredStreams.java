@@ -21,6 +21,10 @@ final class StoredStreams {
   static final StoreQuery<Map<Integer, Long>> BYTES_AT_LAST_WRITE =
       new StoreQuery<>(StoredStreams::bytesByTable);
 
+  /** Includes the memtables, so a flush cannot make it true. */
+  static final StoreQuery<Boolean> MAY_HAVE_RECORDS =
+      new StoreQuery<>(store -> store.approximateBytes(StreamRows.RECORD) > 0);
+
   private StoredStreams() {}
 
   /** Returns the size of the records that are not trimmed, by table ID. */

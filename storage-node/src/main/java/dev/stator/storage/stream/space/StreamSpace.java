@@ -86,7 +86,9 @@ public final class StreamSpace implements FeatureService {
     long startNanos = System.nanoTime();
     var sizes = new HashMap<Long, Map<Integer, Long>>();
     var defined = new HashSet<Integer>();
-    boolean exact = disk.isUnderPressure() || !usage.heldTableIds().isEmpty();
+    long spareBytes = disk.spareBytes();
+    long minimumBytes = disk.minimumBytes();
+    boolean exact = spareBytes < minimumBytes;
     forEachStore((replica, store) -> {
       var own =
           exact ? StoredStreams.bytesByTable(store) : StoredStreams.BYTES_AT_LAST_WRITE.on(store);
@@ -101,7 +103,7 @@ public final class StreamSpace implements FeatureService {
     bytesByPartition = sizes;
     usage =
         new StreamUsage(
-            describe(total, defined, replicas.map()), disk.spareBytes(), disk.minimumBytes());
+            describe(total, defined, replicas.map()), spareBytes, minimumBytes);
     disk.holdTables(usage.heldTableIds());
     if (disk.isUnderPressure()) {
       reclaiming.wake();
@@ -156,7 +158,8 @@ public final class StreamSpace implements FeatureService {
           .forEach(each -> trim(replica, each));
       long liveBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
       long bytesMin = disk.isUnderPressure() ? 0 : Math.max(RECLAIMED_BYTES_MIN, liveBytes / 4);
-      if (store.approximateFileBytes(StreamRows.RECORD, StoredStreams.ALL_RECORDS) > bytesMin) {
+      if ((disk.isUnderPressure() || StoredStreams.MAY_HAVE_RECORDS.on(store))
+          && store.approximateFileBytes(StreamRows.RECORD, StoredStreams.ALL_RECORDS) > bytesMin) {
         reclaimer.reclaim(partitionId, store, StoredStreams.needed(store), bytesMin);
       }
     });
