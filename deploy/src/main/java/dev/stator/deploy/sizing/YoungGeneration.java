@@ -124,7 +124,9 @@ public final class YoungGeneration implements AutoCloseable {
     }
     previous = now;
     busyIntervals = busy ? busyIntervals + 1 : 0;
-    if (busyIntervals < BUSY_INTERVALS && busyPeriods < BUSY_PERIODS && now.oldBytes() < OLD_BYTES_MAX) {
+    if (busyIntervals < BUSY_INTERVALS
+        && busyPeriods < BUSY_PERIODS
+        && now.oldBytes() < OLD_BYTES_MAX) {
       return false;
     }
     LoggerFactory.getLogger(YoungGeneration.class)

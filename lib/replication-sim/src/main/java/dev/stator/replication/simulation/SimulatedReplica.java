@@ -83,7 +83,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     this.awake = log.voters().surelyHave(id());
     var context = world.context(process);
     this.earlierRelease = world.usesEarlierRelease(process.id);
-    var variant = earlierRelease ? LeaseVariant.NO_WAIT_AFTER_VOTER_CHANGE : world.options().variant();
+    var variant =
+        earlierRelease ? LeaseVariant.NO_WAIT_AFTER_VOTER_CHANGE : world.options().variant();
     this.leaseRule = UnsafeLeaseRules.create(variant, context);
     this.replica = new Replica<>(state, this, context, leaseRule);
     log.forgetArrivals();

@@ -1,7 +1,5 @@
 package dev.stator.replication.simulation;
 
-import java.util.TreeSet;
-import java.util.Set;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
 import dev.stator.replication.lease.LeaseTimes;
@@ -14,7 +12,9 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,5 @@
 package dev.stator.replication.simulation;
 
-import java.util.TreeSet;
-import java.util.Set;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package dev.stator.storage.stream.feed;
 
-import dev.stator.storage.store.StoreQuery;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -26,6 +25,7 @@ import dev.stator.storage.replica.ReplicaMetrics;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreClosedException;
+import dev.stator.storage.store.StoreQuery;
 import dev.stator.storage.stream.FeedRows;
 import dev.stator.storage.stream.FeedView;
 import dev.stator.storage.stream.StoredConsumer;
@@ -55,7 +55,8 @@ public final class FeedLimiter implements FeatureService {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private static final StoreQuery<Long> BACKLOG_BYTES =
-      new StoreQuery<>(store -> FeedRows.shards(store).stream().mapToLong(StoredFeedShard::backlogBytes).sum());
+      new StoreQuery<>(
+          store -> FeedRows.shards(store).stream().mapToLong(StoredFeedShard::backlogBytes).sum());
   private static final StoreQuery<List<StoredConsumer>> CONSUMERS =
       new StoreQuery<>(store -> List.copyOf(FeedRows.consumers(store)));
 

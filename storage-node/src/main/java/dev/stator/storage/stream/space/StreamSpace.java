@@ -101,9 +101,7 @@ public final class StreamSpace implements FeatureService {
     var total = new HashMap<Integer, Long>();
     sizes.values().forEach(own -> own.forEach((id, bytes) -> total.merge(id, bytes, Long::sum)));
     bytesByPartition = sizes;
-    usage =
-        new StreamUsage(
-            describe(total, defined, replicas.map()), spareBytes, minimumBytes);
+    usage = new StreamUsage(describe(total, defined, replicas.map()), spareBytes, minimumBytes);
     disk.holdTables(usage.heldTableIds());
     if (disk.isUnderPressure()) {
       reclaiming.wake();
