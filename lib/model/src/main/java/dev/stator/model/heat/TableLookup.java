@@ -1,5 +1,6 @@
 package dev.stator.model.heat;
 
+import java.util.Set;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableMap;
 import dev.stator.model.cluster.TableRecord;
@@ -23,6 +24,17 @@ public final class TableLookup {
   /** Takes time in proportion to the number of tables. */
   public static TableLookup of(ClusterImage image) {
     return new TableLookup(image.tables());
+  }
+
+  /**
+   * Removes the IDs of deleted tables from the keys of a cache, once they are the majority. Called
+   * after each insertion, it therefore takes constant time on average.
+   */
+  public static void removeDeleted(Set<Integer> tableIds, ClusterImage image) {
+    if (tableIds.size() > 2 * image.tables().size()) {
+      var tables = of(image);
+      tableIds.removeIf(id -> tables.table(id) == null);
+    }
   }
 
   /** Returns the lookup for another map, which is this one if no table has changed. */

@@ -1,5 +1,6 @@
 package dev.stator.replication.simulation;
 
+import dev.stator.runtime.concurrent.FlushScope;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
 import dev.stator.replication.lease.LeaseTimes;
@@ -360,7 +361,8 @@ public final class Simulation {
   private void interruptedStep() {
     depth++;
     try {
-      step();
+      // The interrupted process can crash, which must not lose the flushes of other processes.
+      FlushScope.runOutside(this::step);
     } finally {
       depth--;
     }

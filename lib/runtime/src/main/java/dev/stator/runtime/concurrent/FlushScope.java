@@ -11,7 +11,17 @@ import java.util.concurrent.Executor;
 public final class FlushScope {
   private static final ScopedValue<List<Runnable>> DEFERRED = ScopedValue.newInstance();
 
+  private static final List<Runnable> OUTSIDE = List.of();
+
   private FlushScope() {}
+
+  /**
+   * Runs a task as if this thread handled no batch. A simulation needs that when it runs steps of
+   * other processes in the middle of a batch.
+   */
+  public static void runOutside(Runnable task) {
+    ScopedValue.where(DEFERRED, OUTSIDE).run(task);
+  }
 
   /**
    * Runs {@code batch} and then its deferred flushes, in the order of their first deferral. Every
@@ -53,11 +63,12 @@ public final class FlushScope {
    *
    * @return false if the thread handles no batch, so that the caller must flush now
    */
+  @SuppressWarnings("ReferenceEquality") // A batch's own list can also be empty.
   public static boolean defer(Runnable flush) {
-    if (!DEFERRED.isBound()) {
+    var flushes = DEFERRED.orElse(OUTSIDE);
+    if (flushes == OUTSIDE) {
       return false;
     }
-    var flushes = DEFERRED.get();
     if (!flushes.contains(flush)) {
       flushes.add(flush);
     }

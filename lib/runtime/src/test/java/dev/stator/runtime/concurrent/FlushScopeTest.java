@@ -36,6 +36,15 @@ class FlushScopeTest {
   }
 
   @Test
+  void aTaskOutsideTheBatchDefersNothing() {
+    FlushScope.run(() -> {
+      FlushScope.runOutside(() -> assertFalse(FlushScope.defer(first)));
+      assertTrue(FlushScope.defer(second));
+    });
+    assertEquals(List.of("second"), events);
+  }
+
+  @Test
   void aFailureSkipsNoFlush() {
     Runnable failing =
         () -> {

@@ -1,5 +1,6 @@
 package dev.stator.router.request.capacity;
 
+import dev.stator.model.heat.TableLookup;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.ClusterImage;
@@ -45,6 +46,7 @@ final class TableLimitsCache {
     var limits = decoded.with(settings());
     if (limits != cached) {
       byTableId.put(id, limits);
+      TableLookup.removeDeleted(byTableId.asMap().keySet(), map.get());
     }
     return limits;
   }

@@ -12,7 +12,6 @@ import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.request.table.TableStats;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -95,15 +94,7 @@ final class TableStatsReader {
   private TableStats fetch(TableRecord table, Duration timeout) {
     var stats = storage.count(table.schema(), timeout);
     cache.put(table.schema().tableId(), new Cached(stats, System.nanoTime()));
-    removeDeleted(cache.asMap().keySet(), map.get());
+    TableLookup.removeDeleted(cache.asMap().keySet(), map.get());
     return stats;
-  }
-
-  /** Waits until most IDs are of deleted tables, so that the cost for each ID is constant. */
-  static void removeDeleted(Set<Integer> tableIds, ClusterImage image) {
-    if (tableIds.size() > 2 * image.tables().size()) {
-      var tables = TableLookup.of(image);
-      tableIds.removeIf(id -> tables.table(id) == null);
-    }
   }
 }

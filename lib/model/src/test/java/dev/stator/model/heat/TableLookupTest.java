@@ -1,4 +1,4 @@
-package dev.stator.router.request.pipeline;
+package dev.stator.model.heat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,21 +13,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TableStatsReaderTest {
+class TableLookupTest {
   private static final int MUSIC = 0x12345678;
 
   @Test
-  void forgetsDeletedTablesOnceTheyAreTheMajority() {
+  void aCacheForgetsDeletedTablesOnceTheyAreTheMajority() {
     var schema = new TableSchema(MUSIC, 1, "Music", new KeyAttribute("pk", KeyType.S), null);
     var table = new TableRecord("a", "r", schema, TableRecord.Status.ACTIVE, 0, "u", "{}");
     var image = new ClusterImage("c", 1, Map.of(), new TreeMap<>(), Map.of("a/r/Music", table));
     var cached = new HashSet<>(Set.of(MUSIC, 1));
 
-    TableStatsReader.removeDeleted(cached, image);
+    TableLookup.removeDeleted(cached, image);
     assertEquals(Set.of(MUSIC, 1), cached);
 
     cached.add(2);
-    TableStatsReader.removeDeleted(cached, image);
+    TableLookup.removeDeleted(cached, image);
     assertEquals(Set.of(MUSIC), cached);
   }
 }
