@@ -20,7 +20,7 @@ from contextlib import ExitStack
 from harness import method, orders
 from harness.builds import Build
 from harness.load import Load
-from harness.method import Measures, by_system
+from harness.method import Measures, T, by_system
 from harness.options import (
     Options,
     Parser,
@@ -36,6 +36,8 @@ from harness.options import (
 from harness.processes import progress
 from harness.results import Table, comparison_table
 from harness.stator import Stator
+
+SECOND_TURN = "Stator again"
 
 
 def add_options(parser: Parser) -> None:
@@ -63,14 +65,14 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
             orders.create_tables(systems[name], workloads, options.items)
             loads[name] = [stack.enter_context(workload.load(systems[name], options.items)) for workload in workloads]
         method.warm_up(list(loads.values()), options.warmup)
-        loads.setdefault("control", loads[reference])
         cpu: Measures = {}
         speed: Measures = {}
         jit_shares = []
         for number, workload in enumerate(workloads):
-            turns = {name: each[number] for name, each in loads.items()}
+            turns = with_control({name: each[number] for name, each in loads.items()})
             seconds = options.seconds * workload.round_factor
             samples = method.compare_loads(workload.title, turns, options.rounds, seconds, workload.table == orders.INDEXED_TABLE)
+            samples.pop(SECOND_TURN, None)
             cpu[f"{workload.title}: median CPU, µs"] = by_system(samples, "cpu_us")
             cpu[f"{workload.title}: total CPU, µs"] = {name: [method.total_cpu_us(rounds)] for name, rounds in samples.items()}
             speed[f"{workload.title}: per second"] = by_system(samples, "per_second")
@@ -85,6 +87,17 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
         yield comparison_table(f"{prefix}-speed", f"{setup} Each client sends as fast as it can. {rounds_text}", speed)
         idle = measure_idle(systems, options.idle_seconds)
         yield comparison_table(f"{prefix}-idle", f"{setup} All servers together, after the load, without JIT compilation.", idle)
+
+
+def with_control(loads: Mapping[str, T]) -> dict[str, T]:
+    """Adds a second turn of the last system as the control, unless there is one. Another system then also gets two turns.
+
+    Raft batches more only after it has measured a busy CPU, so a system that rests longer between its turns would lose.
+    """
+    if "control" in loads:
+        return dict(loads)
+    *others, reference = loads.values()
+    return {**loads, "control": reference, **({SECOND_TURN: others[0]} if others else {})}
 
 
 def measure_idle(systems: Mapping[str, Stator], seconds: int) -> Measures:

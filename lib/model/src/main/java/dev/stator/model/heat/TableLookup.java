@@ -1,11 +1,11 @@
 package dev.stator.model.heat;
 
-import java.util.Set;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableMap;
 import dev.stator.model.cluster.TableRecord;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the tables of one cluster map by the IDs that measurements carry. Immutable. */

@@ -1,11 +1,11 @@
 package dev.stator.replication.simulation;
 
-import dev.stator.runtime.concurrent.FlushScope;
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.replica.SharedLinger;
+import dev.stator.runtime.concurrent.FlushScope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.stator.router.request.capacity;
 
-import dev.stator.model.heat.TableLookup;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.heat.TableLookup;
 import dev.stator.model.throughput.LimitSettings;
 import dev.stator.model.throughput.TableLimits;
 import dev.stator.proto.definition.TableDefinitionCodec;
