@@ -24,6 +24,7 @@ from harness.results import (
     read_results,
     write_results,
 )
+from measurements.requests import with_control
 
 RESULT = Result("1.0", "compare x", "Conditions.", ["Measure", "Stator"], [["Rate", "12"], ["Empty", ""]])
 CORRECT = (200, '{"Item":1}')
@@ -46,6 +47,14 @@ class CompilingSystem:
 
 
 class MethodTest(unittest.TestCase):
+    def test_a_build_gets_as_many_turns_as_a_baseline_that_is_also_the_control(self) -> None:
+        turns = with_control({"Stator": "new", "baseline": "old"})
+        self.assertEqual("old", turns["control"])
+        self.assertEqual(["new", "new", "old", "old"], sorted(turns.values()))
+        self.assertEqual({"Stator": "new", "control": "new"}, with_control({"Stator": "new"}))
+        separate = {"Stator": "new", "baseline": "old", "control": "other"}
+        self.assertEqual(separate, with_control(separate))
+
     def test_intervals_use_the_ranks_of_the_sign_test(self) -> None:
         for count, low, high in ((1, 1, 1), (5, 1, 5), (8, 1, 8), (9, 2, 8), (20, 6, 15), (100, 40, 61)):
             self.assertEqual(((count + 1) / 2, low, high), method.estimate(range(count, 0, -1)))
