@@ -2,6 +2,9 @@
 
 Uses the main configuration. Each round warms the cluster up, measures one server, restarts it with SIGTERM, and measures it
 again as soon as /ready succeeds. Takes about 15 minutes.
+
+The generator opens another connection whenever all are waiting. With many, their TLS handshakes can overload a small machine.
+--connections 50 limits them as the Java SDK's default pool does; a Query is then not sent while all are in use.
 """
 
 import itertools
@@ -22,19 +25,21 @@ from harness.options import (
     add_rounds,
     add_servers,
     cluster,
+    positive,
 )
 from harness.processes import progress
 from harness.results import Table, comparison_table
 from harness.stator import Stator
 
 QUERY = orders.WORKLOADS["query"]
-CLIENTS = 500
+CONNECTIONS = 500
 SHUTDOWN_SECONDS = 60
 
 
 def add_options(parser: Parser) -> None:
     add_baseline(parser)
     add_rate(parser, 300, "Queries")
+    parser.add_argument("--connections", type=positive, default=CONNECTIONS, metavar="N", help="the most connections to the server (default: %(default)s)")
     add_partitions(parser)
     add_servers(parser, warmup=180)
     add_rounds(parser, 3, 5, "length of the load before and after each restart")
@@ -43,12 +48,13 @@ def add_options(parser: Parser) -> None:
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), options.rounds)
     load = f"The restarted server is offered {options.rate} Queries of 100 items per second for {options.seconds:g} s, without retries."
-    yield comparison_table("restart", f"Measured on {cluster(options)}. {load} {method.describe_rounds(options.rounds)}", measures)
+    name = "restart" if options.connections == CONNECTIONS else f"restart-{options.connections}-connections"
+    yield comparison_table(name, f"Measured on {cluster(options)}. {load} {method.describe_rounds(options.rounds)}", measures)
 
 
 def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, None]:
     def query(server: int) -> Sample:
-        with Load(stator.endpoint([server]), QUERY.request, CLIENTS, options.items, attempts=1) as load:
+        with Load(stator.endpoint([server]), QUERY.request, options.connections, options.items, attempts=1) as load:
             return load.run(options.seconds, options.rate)
 
     orders.create_tables(stator, [QUERY], options.items)
