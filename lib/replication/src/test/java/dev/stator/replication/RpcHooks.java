@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -40,6 +41,14 @@ public final class RpcHooks implements AutoCloseable {
           return true;
         });
     CodeInjectionForTesting.put(
+        "RaftServerImpl.startLeaderElection",
+        (follower, leader, arguments) -> {
+          for (var hooks : OPEN) {
+            hooks.startElection.accept((StartLeaderElectionRequestProto) arguments[0]);
+          }
+          return true;
+        });
+    CodeInjectionForTesting.put(
         "RaftServerImpl.requestVote",
         (voter, candidate, arguments) -> {
           for (var hooks : OPEN) {
@@ -60,6 +69,7 @@ public final class RpcHooks implements AutoCloseable {
   private final AtomicInteger voteRequests = new AtomicInteger();
   private volatile BiConsumer<String, AppendEntriesRequestProto> append = (_, _) -> {};
   private volatile Consumer<InstallSnapshotRequestProto> install = _ -> {};
+  private volatile Consumer<StartLeaderElectionRequestProto> startElection = _ -> {};
   private volatile BiConsumer<String, Long> vote = (_, _) -> {};
   private volatile VoteFilter countedVotes = (_, _, _) -> false;
 
@@ -87,6 +97,17 @@ public final class RpcHooks implements AutoCloseable {
   void onInstall(LoopbackCluster cluster, Runnable hook) {
     var group = RaftGroupId.valueOf(cluster.groupId()).toByteString();
     install =
+        request -> {
+          if (request.getServerRequest().getRaftGroupId().getId().equals(group)) {
+            hook.run();
+          }
+        };
+  }
+
+  /** Runs the hook before a replica of the cluster handles its leader's request to take over. */
+  public void onStartElection(LoopbackCluster cluster, Runnable hook) {
+    var group = RaftGroupId.valueOf(cluster.groupId()).toByteString();
+    startElection =
         request -> {
           if (request.getServerRequest().getRaftGroupId().getId().equals(group)) {
             hook.run();

@@ -414,8 +414,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   private CompletableFuture<Boolean> transfer(String peer, long timeoutMillis) {
     return succeeded(
         () ->
-            server.transferLeadershipAsync(
-                calls.transfer(RatisCalls.id(groupId), peer, timeoutMillis)),
+            DivisionBridge.transfer(
+                log.division(), calls.transfer(RatisCalls.id(groupId), peer, timeoutMillis)),
         "transfer to " + peer);
   }
 

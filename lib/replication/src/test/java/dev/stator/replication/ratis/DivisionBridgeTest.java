@@ -1,12 +1,17 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
+import dev.stator.replication.Proposal;
 import dev.stator.replication.RpcHooks;
+import dev.stator.replication.ratis.internals.RatisField;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import java.io.IOException;
@@ -19,6 +24,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -66,6 +72,27 @@ class DivisionBridgeTest extends FollowerFixture {
     DivisionBridge.campaign(division(), /* deposes= */ true);
 
     Await.throughout("the same term", Duration.ofSeconds(1), () -> info.getCurrentTerm() == TERM);
+  }
+
+  /** The direct executor makes the refusal arrive before Ratis has started the timeout. */
+  @Test
+  void aLeaderAcceptsWritesAfterATransferThatIsRefusedAtOnce() throws IOException {
+    try (var hooks = new RpcHooks();
+        var cluster = pair().startWithStableLeader()) {
+      cluster.put("before");
+      var leader = cluster.log("n1");
+      var pool = requireNonNull(RatisField.DIVISION_EXECUTOR.get(n1(cluster)));
+      RatisField.DIVISION_EXECUTOR.set(n1(cluster), MoreExecutors.newDirectExecutorService());
+      hooks.onStartElection(cluster, () -> {
+        throw new IllegalStateException("refused");
+      });
+
+      assertFalse(Futures.get(leader.transferLeadership(ANY_TERM, "n2")));
+      RatisField.DIVISION_EXECUTOR.set(n1(cluster), pool);
+
+      assertInstanceOf(
+          Proposal.Committed.class, Futures.get(leader.propose(ANY_TERM, new byte[1])));
+    }
   }
 
   @Test

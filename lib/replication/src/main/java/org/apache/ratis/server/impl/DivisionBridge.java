@@ -1,11 +1,15 @@
 package org.apache.ratis.server.impl;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.server.leader.LogAppender;
@@ -142,6 +146,27 @@ public final class DivisionBridge {
         .getLeaderState()
         .filter(leader -> leader.getCurrentTerm() == term)
         .ifPresent(leader -> leader.submitStepDownEvent(StepDownReason.FORCE));
+  }
+
+  /**
+   * Transfers the leadership. Fails if another transfer is under way.
+   *
+   * <p>If the successor refuses before Ratis has started the timeout, Ratis reports the failure but
+   * keeps the transfer pending. The leader would then reject every entry for as long as it leads.
+   */
+  public static CompletableFuture<RaftClientReply> transfer(
+      RaftServer.Division division, TransferLeadershipRequest request) throws IOException {
+    var server = (RaftServerImpl) division;
+    synchronized (server) {
+      if (server.isSteppingDown()) {
+        throw new IOException("another transfer is under way");
+      }
+      var reply = server.transferLeadershipAsync(request);
+      if (reply.isDone()) {
+        server.getTransferLeadership().complete(TransferLeadership.Result.DIFFERENT_LEADER);
+      }
+      return reply;
+    }
   }
 
   /** Makes this member start no more elections. It still votes and follows. */
