@@ -23,6 +23,7 @@ import dev.stator.runtime.diagnostics.ProcessSummary;
 import dev.stator.runtime.grpc.InProcessTransport;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.Closing;
+import dev.stator.runtime.lifecycle.OverdueTasks;
 import dev.stator.runtime.lifecycle.Watchdog;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.memory.MemoryMetrics;
@@ -98,6 +99,7 @@ final class RoleProcess implements AutoCloseable {
     this.audit = closing.add(new ProcessAudit(settings, environment)); // first, so it closes last
     this.securityDirectory = settings.find(SharedSettings.SECURITY_DIR).orElse(null);
     closing.add(YoungGeneration.watch());
+    registry.register(new OverdueTasks());
     var supported = ClusterVersion.supported();
     Gauge.build(
             "stator_supported_version_oldest", "Oldest cluster version that this process supports")

@@ -83,9 +83,11 @@ class DivisionBridgeTest extends FollowerFixture {
       var leader = cluster.log("n1");
       var pool = requireNonNull(RatisField.DIVISION_EXECUTOR.get(n1(cluster)));
       RatisField.DIVISION_EXECUTOR.set(n1(cluster), MoreExecutors.newDirectExecutorService());
-      hooks.onStartElection(cluster, () -> {
-        throw new IllegalStateException("refused");
-      });
+      hooks.onStartElection(
+          cluster,
+          () -> {
+            throw new IllegalStateException("refused");
+          });
 
       assertFalse(Futures.get(leader.transferLeadership(ANY_TERM, "n2")));
       RatisField.DIVISION_EXECUTOR.set(n1(cluster), pool);

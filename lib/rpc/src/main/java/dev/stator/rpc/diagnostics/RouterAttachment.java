@@ -38,7 +38,8 @@ public final class RouterAttachment implements AutoCloseable {
   private final Function<String, Channel> channels;
   private final FactsCollector facts;
   private final Function<SlowRequestQuery, SlowRequestPage> slowRequests;
-  private final BackgroundLoop loop = BackgroundLoop.virtual("diagnostics", this::attachToNext);
+  private final BackgroundLoop loop =
+      BackgroundLoop.virtual("diagnostics", this::attachToNext).withoutDeadline();
   private long turn;
 
   private RouterAttachment(

@@ -35,7 +35,7 @@ final class LinkProbe implements AutoCloseable {
   private int fastPings;
 
   LinkProbe(RaftTimings raft, String peer) {
-    this.loop = new BackgroundLoop("link-probe-" + peer, () -> ping(raft, peer));
+    this.loop = new BackgroundLoop("link-probe:" + peer, () -> ping(raft, peer));
   }
 
   LinkProbe start() {

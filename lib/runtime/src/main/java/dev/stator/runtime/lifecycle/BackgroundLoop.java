@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Repeats a task on its own thread until it is closed. An exception is logged and passed to {@link
  * UnexpectedExceptions}, and the task runs again. An {@link Error} ends the loop and fails the
- * liveness check. Thread-safe.
+ * liveness check. {@link OverdueTasks} shows a task that is blocked or keeps failing. Thread-safe.
  */
 public final class BackgroundLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundLoop.class);
@@ -25,6 +25,7 @@ public final class BackgroundLoop implements AutoCloseable {
   private volatile @Nullable Thread thread;
   private volatile Duration firstDelay = Duration.ZERO;
   private volatile boolean retries = true;
+  private volatile boolean hasDeadline = true;
   private volatile boolean closed;
 
   /** The work of a loop. Only the loop's thread calls it. */
@@ -72,6 +73,12 @@ public final class BackgroundLoop implements AutoCloseable {
     return this;
   }
 
+  /** For a task whose run lasts as long as a connection, and so is never overdue. */
+  public BackgroundLoop withoutDeadline() {
+    hasDeadline = false;
+    return this;
+  }
+
   public void start() {
     thread = starter.get();
   }
@@ -92,10 +99,13 @@ public final class BackgroundLoop implements AutoCloseable {
   private void repeat(String name, Task task) {
     // The loop can be closed before start() has assigned the field.
     thread = Thread.currentThread();
-    try {
+    try (var deadline = new OverdueTasks.Deadline(name, firstDelay)) {
+      if (hasDeadline && scheduler.equals(Scheduler.SYSTEM)) { // a simulation has its own time
+        deadline.export();
+      }
       await(firstDelay, task);
       while (!closed) {
-        await(runOnce(name, task), task);
+        await(runOnce(name, task, deadline), task);
       }
     } catch (InterruptedException e) {
       LOG.debug("The background task {} has stopped", name);
@@ -104,9 +114,13 @@ public final class BackgroundLoop implements AutoCloseable {
     }
   }
 
-  private Duration runOnce(String name, Task task) throws InterruptedException {
+  private Duration runOnce(String name, Task task, OverdueTasks.Deadline deadline)
+      throws InterruptedException {
     try {
-      return task.run();
+      deadline.dueNow();
+      var delay = task.run();
+      deadline.dueAfter(delay);
+      return delay;
     } catch (RuntimeException e) {
       if (!closed) {
         if (!retries) {

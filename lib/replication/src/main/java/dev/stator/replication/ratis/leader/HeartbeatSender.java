@@ -73,7 +73,7 @@ public final class HeartbeatSender {
 
   private Peer start(String peerId) {
     Set<Member> members = ConcurrentHashMap.newKeySet();
-    var loop = new BackgroundLoop("heartbeats-" + peerId, () -> runRound(peerId, members));
+    var loop = new BackgroundLoop("heartbeats:" + peerId, () -> runRound(peerId, members));
     loop.start();
     return new Peer(members, loop);
   }
