@@ -2,8 +2,8 @@
  * Preloaded into a server by SkippingClock. It adds the skipped time to the wall clock and to the monotonic clock, so that
  * the server takes a skip for running time. libfaketime cannot do that for a JVM, whose timed waits would be wrong.
  *
- * SKIP_FILE     the skips, which the test appends to a shared mapping
- * TRACE_PREFIX  optional: each file below this directory whose attributes are read is appended to TRACE_FILE
+ * SKIP_FILE   the skips, which the test appends to a shared mapping
+ * TRACE_PART  optional: a file whose path contains this is appended to TRACE_FILE when it is stored or its attributes are read
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -27,6 +28,7 @@
 
 struct skips {
   int64_t count;
+  int64_t paused_seconds; /* the total at the last skip that counts as a pause */
   struct {
     int64_t real_nanos;    /* when it happened */
     int64_t total_seconds; /* of this skip and all earlier ones */
@@ -34,7 +36,7 @@ struct skips {
 };
 
 static const struct skips *skips;
-static const char *trace_prefix;
+static const char *trace_part;
 static int trace_file;
 static int (*real_clock_gettime)(clockid_t, struct timespec *);
 static int (*real_clockwait)(pthread_cond_t *, pthread_mutex_t *, clockid_t, const struct timespec *);
@@ -50,8 +52,8 @@ __attribute__((constructor)) static void start(void) {
   skips = mmap(NULL, lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
   if (skips == MAP_FAILED) abort();
   close(file);
-  trace_prefix = getenv("TRACE_PREFIX");
-  if (trace_prefix) trace_file = open(getenv("TRACE_FILE"), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  trace_part = getenv("TRACE_PART");
+  if (trace_part) trace_file = open(getenv("TRACE_FILE"), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 }
 
 static int64_t skipped_until(int64_t real_nanos) {
@@ -62,8 +64,8 @@ static int64_t skipped_until(int64_t real_nanos) {
 }
 
 /*
- * Ratis's pause monitor does not see skips. It would make every leader step down, which restarts the timers of the control
- * plane's leader, so that no task with a delay would ever run.
+ * Ratis's pause monitor does not see skips until the next pause. It makes every leader step down, which restarts the timers of
+ * the control plane's leader, so that no task with a delay would ever run.
  */
 static int64_t skipped_for_this_thread(void) {
   static __thread __attribute__((tls_model("initial-exec"))) int64_t seen = -1;
@@ -72,6 +74,7 @@ static int64_t skipped_for_this_thread(void) {
     char name[16] = "";
     prctl(PR_GET_NAME, name);
     if (seen < 0 || strcmp(name, "JvmPauseMonitor") != 0) seen = skipped;
+    else if (seen < skips->paused_seconds) seen = skips->paused_seconds;
   }
   return seen;
 }
@@ -117,15 +120,30 @@ int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *lock, con
   return pthread_cond_clockwait(condition, lock, until->tv_sec > WALL_SECONDS_MIN ? CLOCK_REALTIME : CLOCK_MONOTONIC, until);
 }
 
+static void trace(const char *path) {
+  if (trace_part && strstr(path, trace_part)) {
+    struct iovec line[] = {{(char *) path, strlen(path)}, {"\n", 1}};
+    if (writev(trace_file, line, 2) < 0) abort();
+  }
+}
+
 /* The JDK reads attributes with this call. A file gets the time that the server's clock showed when it was written. */
 int statx(int directory, const char *path, int flags, unsigned mask, struct statx *file) {
   start();
   int result = real_statx(directory, path, flags, mask, file);
   if (result != 0) return result;
   file->stx_mtime.tv_sec += skipped_until(file->stx_mtime.tv_sec * NANOS_PER_SECOND + file->stx_mtime.tv_nsec);
-  if (trace_prefix && S_ISREG(file->stx_mode) && strncmp(path, trace_prefix, strlen(trace_prefix)) == 0) {
-    struct iovec line[] = {{(char *) path, strlen(path)}, {"\n", 1}};
-    if (writev(trace_file, line, 2) < 0) abort();
-  }
+  if (S_ISREG(file->stx_mode)) trace(path);
   return 0;
+}
+
+/* The directory store publishes an object with one of these two calls. */
+int rename(const char *from, const char *to) {
+  trace(to);
+  return renameat(AT_FDCWD, from, AT_FDCWD, to);
+}
+
+int link(const char *from, const char *to) {
+  trace(to);
+  return linkat(AT_FDCWD, from, AT_FDCWD, to, 0);
 }

@@ -1,7 +1,6 @@
 package dev.stator.api.aging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.admin.AdminClient;
@@ -9,10 +8,12 @@ import dev.stator.admin.AdminException;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.StoreDirectory;
 import dev.stator.client.HostPort;
-import dev.stator.client.support.http.DynamoReply;
-import dev.stator.client.support.http.ErrorKind;
+import dev.stator.client.operate.admin.keys.KeysCommand;
+import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.runtime.pki.SecurityDirectory;
+import dev.stator.runtime.security.ProcessRole;
 import dev.stator.testing.Await;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -29,61 +30,104 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine;
 
 /**
- * Three nodes in one {@code stator local} process, with a {@link SkippingClock} and the default
- * settings of a deployed cluster.
+ * A secure {@code stator local} process with three nodes in each region, a {@link SkippingClock}
+ * and the default settings of a deployed cluster. The methods act on the first region.
  */
 final class AgingCluster implements AutoCloseable {
+  static final String EAST = "us-east-1";
+  static final String WEST = "eu-west-1";
+  static final String STORE = "object-store";
+  private static final String ARCHIVE = "/" + STORE + "/archive/";
   private static final String SERVER = "local";
   private static final String EXTRA_NODE = "extra-node";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   final SkippingClock clock;
   final Path data;
+
+  /** The data directory of each region. */
+  final List<Path> regions;
+
   final StoreDirectory store;
+  final AgingClient east;
   final TestClient client;
   final AdminClient admin;
 
   private final TestServers servers = new TestServers();
-  private final int port = TestPorts.reserve();
+  private final int port = TestPorts.reserveRange(2);
   private final int metricsPort = TestPorts.reserve();
+  private final SSLSocketFactory monitor;
+  private final List<String> flags;
+  private final SecurityDirectory keys;
   private final Path trace;
+  private final String controlPlane;
 
-  AgingCluster(Path directory) throws IOException {
+  static AgingCluster oneRegion(Path directory) throws IOException {
+    return new AgingCluster(directory, List.of(""), List.of());
+  }
+
+  static AgingCluster twoRegions(Path directory, List<String> flags) throws IOException {
+    var all = new ArrayList<>(flags);
+    all.add("--regions=" + EAST + "," + WEST);
+    return new AgingCluster(directory, List.of(EAST, WEST), all);
+  }
+
+  private AgingCluster(Path directory, List<String> subdirectories, List<String> flags)
+      throws IOException {
+    this.flags = flags;
     clock = new SkippingClock(directory);
     data = directory.resolve("data");
-    store = new StoreDirectory(directory.resolve("objects"));
+    regions = subdirectories.stream().map(data::resolve).toList();
+    store = new StoreDirectory(regions.getFirst().resolve(STORE));
     trace = directory.resolve("trace");
     start();
+    keys = new SecurityDirectory(data.resolve("security"));
     var member = new Properties();
-    try (var in = Files.newInputStream(data.resolve("control-plane/member"))) {
+    try (var in = Files.newInputStream(regions.getFirst().resolve("control-plane/member"))) {
       member.load(in);
     }
-    String controlPlane = "127.0.0.1:" + member.getProperty("service-port");
-    var router = HostPort.parse("127.0.0.1:" + port);
-    admin = TestAdmin.connect(List.of(controlPlane));
-    client = TestClient.ofLocal(router, admin, controlPlane, null);
+    controlPlane = "127.0.0.1:" + member.getProperty("service-port");
+    monitor = keys.open(ProcessRole.MONITOR).tls().context().getSocketFactory();
+    east = connect(port, EAST);
+    admin = TestAdmin.connect(List.of(controlPlane), keys.open(ProcessRole.ADMIN));
+    client = TestClient.ofLocal(HostPort.parse(url(port)), admin, controlPlane, keys);
+  }
+
+  private static String url(int port) {
+    return "https://127.0.0.1:" + port;
+  }
+
+  private AgingClient connect(int apiPort, String region) {
+    var security = ClientSecurity.administrator(keys.path());
+    var raw = new RawClient(URI.create(url(apiPort)), region, security);
+    return new AgingClient(raw, security.credentials(), clock);
+  }
+
+  AgingClient west() {
+    return connect(port + 1, WEST);
   }
 
   private void start() {
     var command =
         TestProcess.stator(
             "local",
+            "--secure",
             "--port=" + port,
             "--metrics-port=" + metricsPort,
             "--data=" + data,
-            "--object-store=" + store.root(),
             "--balancer",
             "--set=clock.hold-expiry=true");
+    command.command().addAll(flags);
     // Pools that grow with the number of cores would take weeks to fill.
     command.environment().merge("STATOR_JAVA_OPTS", " -XX:ActiveProcessorCount=2", String::concat);
-    command.environment().put("TRACE_PREFIX", store.archive().toString());
+    command.environment().put("TRACE_PART", ARCHIVE);
     command.environment().put("TRACE_FILE", trace.toString());
     servers.start(SERVER, clock.preload(command)).awaitOutput("Stator serves DynamoDB");
   }
@@ -119,54 +163,40 @@ final class AgingCluster implements AutoCloseable {
     return servers.get(SERVER).pid();
   }
 
-  /** Like {@link #attempt}, but requires success. The body is a format string. */
+  /** See {@link AgingClient#call}. */
   JsonNode call(String operation, String body, Object... arguments) {
-    var reply = attempt(operation, String.format(body, arguments));
-    assertTrue(reply.ok(), () -> operation + ": " + reply);
-    return reply.json();
+    return east.call(operation, body, arguments);
   }
 
-  /** Like {@link TestClient#attempt}, whose real date a router rejects after a skip. */
-  DynamoReply attempt(String operation, String body) {
-    String api = operation.equals("DescribeStream") ? "DynamoDBStreams" : "DynamoDB";
-    return send("dynamodb", api + "_20120810." + operation, "1.0", body);
+  void awaitActive(String table) {
+    await(
+        table + " is active",
+        () ->
+            !call("DescribeTable", "{`TableName`:`%s`}", table)
+                .toString()
+                .matches(".*(CREATING|UPDATING).*"));
   }
 
-  void callAutoScaling(String operation, String body) {
-    send("application-autoscaling", "AnyScaleFrontendService." + operation, "1.1", body)
-        .require(operation);
+  /** Runs a command as the administrator, with the servers' time. */
+  void run(String... arguments) {
+    var command = client.stator(arguments);
+    command.environment().put("AWS_ENDPOINT_URL", url(port));
+    command.environment().put("AWS_ACCESS_KEY_ID", east.credentials().accessKeyId());
+    command.environment().put("AWS_SECRET_ACCESS_KEY", east.credentials().secretAccessKey());
+    var result = TestProcess.run(clock.preload(command));
+    assertEquals(0, result.exitCode(), List.of(arguments) + ": " + result.output());
   }
 
-  private DynamoReply send(String service, String target, String jsonVersion, String body) {
-    var raw = new RawClient(URI.create("http://127.0.0.1:" + port));
-    var request =
-        raw.request(target, body.replace('`', '"'))
-            .with("Content-Type", "application/x-amz-json-" + jsonVersion)
-            .with("X-Amz-Target", target)
-            .with("X-Amz-Date", "20200101T000000Z")
-            .with("amz-sdk-invocation-id", UUID.randomUUID().toString())
-            .with(
-                "Authorization",
-                "AWS4-HMAC-SHA256 Credential=test/20200101/us-east-1/%s/aws4_request, SignedHeaders=host, Signature=0"
-                    .formatted(service));
-    var reply = new AtomicReference<DynamoReply>();
-    Await.until(
-        target + " is answered",
-        () -> {
-          var answer = raw.send(request);
-          reply.set(new DynamoReply(answer.status(), answer.text()));
-          return answer.status() == 200
-              || ErrorKind.of(answer.status(), answer.text()) != ErrorKind.RETRYABLE;
-        });
-    return reply.get();
-  }
-
-  /** Runs a command in this JVM, and so with the real time. */
-  void run(Object command, String... arguments) {
+  /**
+   * Repeats {@code stator keys} until it succeeds, because a deleted table releases its key later.
+   * It signs no request, and so can run in this JVM.
+   */
+  void runKeys(String... arguments) {
     var words = new ArrayList<>(List.of(arguments));
-    words.add("--endpoint=127.0.0.1:" + port);
-    assertEquals(
-        0, new CommandLine(command).execute(words.toArray(String[]::new)), words::toString);
+    words.addAll(List.of("--control-plane=" + controlPlane, "--security-dir=" + keys.path()));
+    await(
+        words + " succeeds",
+        () -> new CommandLine(new KeysCommand()).execute(words.toArray(String[]::new)) == 0);
   }
 
   /** Runs a job to its end, and returns whether it was accepted and has succeeded. */
@@ -204,26 +234,43 @@ final class AgingCluster implements AutoCloseable {
         });
   }
 
-  /** Returns one line for each series. */
+  /** Returns one line for each series of any region. */
   List<String> series() {
-    try (var in = URI.create("http://127.0.0.1:" + metricsPort + "/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .toList();
+    try {
+      var url = URI.create(url(metricsPort) + "/metrics").toURL();
+      var connection = (HttpsURLConnection) url.openConnection();
+      connection.setSSLSocketFactory(monitor);
+      try (var in = connection.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+            .lines()
+            .filter(line -> !line.startsWith("#"))
+            .toList();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  /** Returns the sum of a metric's series in the first region. */
+  static double total(List<String> series, String metric) {
+    return series.stream()
+        .filter(line -> line.startsWith(metric) && !line.contains('"' + WEST + '"'))
+        .mapToDouble(AgingCluster::value)
+        .sum();
+  }
+
+  static double value(String series) {
+    return Double.parseDouble(series.substring(series.lastIndexOf(' ') + 1));
+  }
+
   /**
-   * Returns the objects that the server has read, listed or deleted since the last call, once for
-   * each access.
+   * Returns the objects that the servers have written, read, listed or deleted since the last call,
+   * once for each access.
    */
-  List<Path> takeStoreAccesses() throws IOException {
-    var accesses = Files.readAllLines(trace).stream().map(Path::of).toList();
+  List<String> takeStoreAccesses() throws IOException {
+    var paths = Files.readAllLines(trace);
     Files.write(trace, new byte[0]);
-    return accesses;
+    return paths.stream().map(path -> path.split(ARCHIVE, 2)[1]).toList();
   }
 
   @Override

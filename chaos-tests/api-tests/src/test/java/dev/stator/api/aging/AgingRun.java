@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.tablebackup.BackupAdmin;
-import dev.stator.client.operate.admin.clusterbackup.ClusterRestoreCommand;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.testing.Await;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,9 +20,9 @@ import java.util.TreeMap;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Repeats a {@link ScriptedDay} beside one permanent table, and skips each night. It fails if a
- * {@link Census} exceeds the {@link GrowthBounds}, or one of the {@link PeriodicTasks} has not run
- * since the last census. At the end, it restarts the cluster and restores the oldest data.
+ * Repeats a {@link ScriptedDay} beside one permanent global table, and skips each night. It fails
+ * if a {@link Census} exceeds the {@link GrowthBounds}, or one of the {@link PeriodicTasks} has not
+ * run since the last census. At the end, it restarts the cluster and restores the oldest data.
  */
 final class AgingRun {
   static final String TABLE = "Permanent";
@@ -35,7 +33,7 @@ final class AgingRun {
 
   private final AgingCluster cluster;
   private final int retentionDays;
-  private final Path triggerFiles;
+  private final Destinations destinations;
   private final PeriodicTasks tasks;
 
   /** The run continues after these, so that one run shows all of them. */
@@ -47,10 +45,10 @@ final class AgingRun {
   /**
    * @param retentionDays of point-in-time recovery and of the schedules
    */
-  AgingRun(AgingCluster cluster, int retentionDays, Path triggerFiles) {
+  AgingRun(AgingCluster cluster, int retentionDays, Destinations destinations) {
     this.cluster = cluster;
     this.retentionDays = retentionDays;
-    this.triggerFiles = triggerFiles;
+    this.destinations = destinations;
     this.tasks = new PeriodicTasks(cluster);
   }
 
@@ -61,7 +59,8 @@ final class AgingRun {
     for (int day = 1; day <= censusDays.getLast(); day++) {
       System.out.println("Day " + day + " starts at " + Instant.now());
       write(day);
-      var script = new ScriptedDay(cluster, day, retentionDays, triggerFiles);
+      new GlobalTable(cluster, TABLE).exchangeItems("day" + day);
+      var script = new ScriptedDay(cluster, day, retentionDays, destinations);
       script.run();
       skipUntil(start.plus(DAY.multipliedBy(day)));
       awaitScheduledBackups();
@@ -88,8 +87,9 @@ final class AgingRun {
   private Instant setUp() {
     cluster.call(
         "CreateTable", "{`TableName`:`%s`,%s,%s}", TABLE, ScriptedDay.KEY, ScriptedDay.STREAM);
-    ScriptedDay.awaitActive(cluster, TABLE);
+    cluster.awaitActive(TABLE);
     ScriptedDay.enableTtlAndPitr(cluster, TABLE, retentionDays);
+    new GlobalTable(cluster, TABLE).addReplica();
     var start = cluster.clock.instant();
     long firstMillis = start.plus(DAY.minusHours(1)).toEpochMilli();
     long keepMillis = DAY.multipliedBy(retentionDays).plus(RETENTION_MARGIN).toMillis();
@@ -112,7 +112,7 @@ final class AgingRun {
     cluster.clock.skip(Duration.between(cluster.clock.instant(), time));
   }
 
-  /** Waits for the cluster backup, and for the backups of the permanent table and today's. */
+  /** Waits for the cluster backup, and for the backups of the permanent table and today's two. */
   private void awaitScheduledBackups() {
     long sinceMillis = writes.lastKey().plus(Duration.ofHours(1)).toEpochMilli();
     // A run that fails during an election is repeated after 10 minutes.
@@ -125,7 +125,7 @@ final class AgingRun {
                 && scheduledBackups().stream()
                         .filter(each -> each.createdMillis() > sinceMillis)
                         .count()
-                    == 2);
+                    == 3);
   }
 
   private List<BackupRecord> scheduledBackups() {
@@ -136,7 +136,7 @@ final class AgingRun {
   }
 
   /** Cleanup is asynchronous, so the census is repeated until it passes. */
-  private Census check(int day, List<Census> earlier, List<Path> storeAccesses) {
+  private Census check(int day, List<Census> earlier, List<String> storeAccesses) {
     var bounds = new GrowthBounds(retentionDays);
     var attempts = new ArrayList<Census>();
     var problems = new ArrayList<String>();
@@ -157,6 +157,7 @@ final class AgingRun {
         throw e;
       }
       problems.forEach(problem -> failures.add("Day " + day + ": " + problem));
+      System.out.println("Failed so far:\n" + String.join("\n", failures));
     }
     tasks.reset();
     System.out.println(attempts.getLast());
@@ -175,7 +176,7 @@ final class AgingRun {
 
     var whole = ClusterBackupRecords.available(cluster.admin.image()).getFirst();
     cluster.run(
-        new ClusterRestoreCommand(), "--backup=" + whole.id(), "--table=" + TABLE + "=FromCluster");
+        "cluster", "restore", "--backup=" + whole.id(), "--table=" + TABLE + "=FromCluster");
 
     // The earliest time advances, so it is no longer restorable when the request arrives.
     var earliest =
@@ -203,7 +204,7 @@ final class AgingRun {
     assertTrue(
         excess.toHours() >= -2 && excess.compareTo(RETENTION_MARGIN) < 0,
         table + " has the age " + age);
-    ScriptedDay.awaitActive(cluster, table);
+    cluster.awaitActive(table);
     var items = cluster.call("Scan", "{`TableName`:`%s`,`ConsistentRead`:true}", table);
     assertEquals(1, items.get("Count").asInt(), table);
     // A write takes effect some time before its reply.

@@ -1,5 +1,6 @@
 package dev.stator.api.aging;
 
+import dev.stator.api.kinesis.Kinesalite;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import java.io.IOException;
@@ -37,8 +38,9 @@ class AgingTest {
 
   private void run(int retentionDays, List<Integer> censusDays, boolean restartsDaily)
       throws IOException {
-    try (var cluster = new AgingCluster(directory)) {
-      new AgingRun(cluster, retentionDays, directory.resolve("triggers"))
+    try (var kinesis = new Kinesalite();
+        var cluster = AgingCluster.twoRegions(directory, kinesis.flags(directory))) {
+      new AgingRun(cluster, retentionDays, new Destinations(kinesis, directory.resolve("triggers")))
           .run(censusDays, restartsDaily);
     }
   }

@@ -2,6 +2,7 @@ package dev.stator.api.aging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.stator.api.harness.StoreDirectory;
 import dev.stator.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
@@ -28,7 +29,7 @@ record Census(int day, SortedMap<String, Long> counts) {
   /**
    * @param storeAccesses those of this day
    */
-  static Census take(AgingCluster cluster, int day, List<Path> storeAccesses) throws IOException {
+  static Census take(AgingCluster cluster, int day, List<String> storeAccesses) throws IOException {
     var census = new Census(day, new TreeMap<>());
     census.countProcess(cluster.pid());
     census.countMetadata(cluster);
@@ -36,10 +37,14 @@ record Census(int day, SortedMap<String, Long> counts) {
       boolean deleted = ScriptedDay.TABLE_NAME.matcher(line).find();
       census.add((deleted ? "deleted tables in " : "series ") + line.split("[{ ]", 2)[0], 1);
     }
-    census.countFiles("files", "", cluster.data.toFile());
-    census.countFiles("objects", "", cluster.store.archive().toFile());
-    for (var object : storeAccesses) {
-      String name = kind(cluster.store.archive().relativize(object).toString());
+    for (var region : cluster.regions) {
+      census.countFiles("files", "", region.toFile());
+      var store = new StoreDirectory(region.resolve(AgingCluster.STORE));
+      census.countFiles("objects", "", store.archive().toFile());
+    }
+    census.countFiles("files", "/audit", cluster.data.resolve("audit").toFile());
+    for (String object : storeAccesses) {
+      String name = kind(object);
       if (!POLLED_OBJECT.matcher(name).matches()) {
         census.add("accesses /" + name, 1);
       }
@@ -107,6 +112,9 @@ record Census(int day, SortedMap<String, Long> counts) {
   /** Uses {@link File}, which tolerates files that the server deletes meanwhile. */
   private void countFiles(String measure, String parent, File directory) {
     for (var file : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
+      if (file.getName().equals(AgingCluster.STORE)) {
+        continue;
+      }
       String name = parent + "/" + kind(file.getName()).replaceFirst("^node-.$", "node");
       add(measure + " " + name, 1);
       if (file.isDirectory()) {

@@ -54,7 +54,6 @@ final class GrowthBounds {
     limited("instances router\\..*\\.SlowRequestLog.*");
     limited("instances control\\.placement\\.history\\.RecordLog.*"); // LoadHistory
     limited("instances router\\..*\\.(Probes\\$Sent|Timestamp)"); // Probes
-    limited("instances router\\..*\\.TableStats(Reader\\$Cached)?"); // TableStatsReader
     limited("instances router\\.request\\.partiql\\.syntax\\..*"); // StatementParser
     limited("instances router\\..*\\.CacheConfiguration\\$TableTag"); // CacheConfiguration
     limited("instances storage\\..*\\.Stored(GsiSource|Child|Count)"); // GsiSources, SplitApplier

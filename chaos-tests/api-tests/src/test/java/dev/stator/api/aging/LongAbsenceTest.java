@@ -28,7 +28,7 @@ class LongAbsenceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aNodeReturnsAfterAMonthAndServesOnlyCurrentData(boolean rebuilt) throws IOException {
-    try (var started = new AgingCluster(directory)) {
+    try (var started = AgingCluster.oneRegion(directory)) {
       cluster = started;
       cluster.admin.settings().set("balancer.enabled", "false");
       create("Kept");
@@ -105,7 +105,7 @@ class LongAbsenceTest {
 
   private void create(String table) {
     cluster.call("CreateTable", "{`TableName`:`%s`,%s}", table, ScriptedDay.KEY);
-    ScriptedDay.awaitActive(cluster, table);
+    cluster.awaitActive(table);
   }
 
   private void put(String table, String key) {

@@ -1,6 +1,9 @@
 package dev.stator.api.aging;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import dev.stator.model.cluster.JobSpec;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -8,12 +11,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /**
- * Notices that periodic tasks have run. Tasks that delete things are not listed, because a {@link
- * Census} shows it if they stop.
+ * Notices that periodic tasks have run. Every background loop of the server must be on time. Work
+ * that a loop does only on some days is listed here, unless it deletes things, which a {@link
+ * Census} shows.
  */
 final class PeriodicTasks {
+  private static final String OVERDUE = "stator_background_task_overdue_seconds";
+
+  /** Shorter than a night, and longer than the skips of one wait. */
+  private static final Duration OVERDUE_MAX = Duration.ofHours(12);
+
   private final AgingCluster cluster;
 
   /** For each task, a value that rises when it runs. A restart can set it back to 0. */
@@ -45,8 +55,11 @@ final class PeriodicTasks {
 
   /** Describes the tasks that have not run since the last {@link #reset}. */
   List<String> notRun() {
-    return progress.keySet().stream()
-        .filter(task -> !ran.contains(task))
+    var loops = series.stream().filter(line -> line.startsWith(OVERDUE)).toList();
+    assertFalse(loops.isEmpty(), OVERDUE + " is missing");
+    return Stream.concat(
+            progress.keySet().stream().filter(task -> !ran.contains(task)),
+            loops.stream().filter(line -> AgingCluster.value(line) > OVERDUE_MAX.toSeconds()))
         .map(task -> task + " has not run")
         .toList();
   }
@@ -56,10 +69,7 @@ final class PeriodicTasks {
   }
 
   private double total(String metric) {
-    return series.stream()
-        .filter(line -> line.startsWith(metric))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-        .sum();
+    return AgingCluster.total(series, metric);
   }
 
   private double lastMerge() {

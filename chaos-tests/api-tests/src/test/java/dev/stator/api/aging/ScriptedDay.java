@@ -3,13 +3,13 @@ package dev.stator.api.aging;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.stator.client.operate.trigger.TriggerCommand;
 import dev.stator.model.cluster.JobSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * Creates and uses one of everything, and deletes it on the next day, after the schedules have
  * backed it up. Each day uses new names, so that whatever is kept by name accumulates.
  */
-record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path triggerFiles) {
-  static final Pattern TABLE_NAME = Pattern.compile("(Day|Imported|Restored)\\d");
+record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Destinations destinations) {
+  static final Pattern TABLE_NAME = Pattern.compile("(Day|Global|Imported|Restored)\\d");
   static final String KEY =
       "`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],`BillingMode`:`PAY_PER_REQUEST`,"
           + "`AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`}]";
@@ -69,13 +69,32 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
     return "Restored" + number;
   }
 
+  private GlobalTable global() {
+    return new GlobalTable(cluster, "Global" + number);
+  }
+
+  private DailyIdentities identities() {
+    return new DailyIdentities(cluster.east, table());
+  }
+
+  private String customerKey() {
+    return "key" + number;
+  }
+
   void run() throws IOException {
     cluster.call("CreateTable", TABLE, table(), STREAM);
-    awaitActive(cluster, table());
+    cluster.call("CreateTable", "{`TableName`:`%s`,%s}", global().name(), KEY);
+    cluster.awaitActive(table());
+    cluster.awaitActive(global().name());
     enableFeatures();
     sendRequests();
+    identities().createAndUse(table());
+    global().addReplica();
+    global().exchangeItems("item");
+    changeKeys();
     runDataJobs();
     changeLeader();
+    endTerms();
   }
 
   static void enableTtlAndPitr(AgingCluster cluster, String table, int recoveryDays) {
@@ -83,22 +102,12 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
         "UpdateTimeToLive",
         "{`TableName`:`%s`,`TimeToLiveSpecification`:{`Enabled`:true,`AttributeName`:`expiry`}}",
         table);
-    awaitActive(cluster, table);
+    cluster.awaitActive(table);
     cluster.call(
         "UpdateContinuousBackups",
         "{`TableName`:`%s`,`PointInTimeRecoverySpecification`:{`PointInTimeRecoveryEnabled`:true,`RecoveryPeriodInDays`:%d}}",
         table,
         recoveryDays);
-  }
-
-  static void awaitActive(AgingCluster cluster, String table) {
-    cluster.await(
-        table + " is active",
-        () ->
-            !cluster
-                .call("DescribeTable", "{`TableName`:`%s`}", table)
-                .toString()
-                .matches(".*(CREATING|UPDATING).*"));
   }
 
   private void enableFeatures() {
@@ -108,22 +117,25 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
         "UpdateContributorInsights",
         "{`TableName`:`%s`,`ContributorInsightsAction`:`ENABLE`}",
         table());
-    cluster.callAutoScaling(
+    cluster.east.callAutoScaling(
         "RegisterScalableTarget",
         """
         {`ServiceNamespace`:`dynamodb`,`ResourceId`:`table/%s`,`MinCapacity`:100,`MaxCapacity`:200,
          `ScalableDimension`:`dynamodb:table:ReadCapacityUnits`}
         """
             .formatted(table()));
+    cluster.east.callAutoScaling(
+        "PutScalingPolicy",
+        """
+        {`ServiceNamespace`:`dynamodb`,`ResourceId`:`table/%s`,`PolicyName`:`reads`,`PolicyType`:`TargetTrackingScaling`,
+         `ScalableDimension`:`dynamodb:table:ReadCapacityUnits`,`TargetTrackingScalingPolicyConfiguration`:
+           {`TargetValue`:70,`PredefinedMetricSpecification`:{`PredefinedMetricType`:`DynamoDBReadCapacityUtilization`}}}
+        """
+            .formatted(table()));
     String cache =
         "{`ResourceArn`:`%s`,`Tags`:[{`Key`:`stator:cache`,`Value`:`true`}]}".formatted(arn());
-    cluster.attempt("TagResource", cache).require("TagResource");
-    cluster.run(
-        new TriggerCommand(),
-        "add",
-        table(),
-        "--file=" + triggerFiles.resolve(table()),
-        "--start=TRIM_HORIZON");
+    cluster.east.attempt("TagResource", cache).require("TagResource");
+    destinations.attach(cluster, table());
   }
 
   private void sendRequests() {
@@ -151,6 +163,15 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
     }
   }
 
+  /** The rotations continue beside the rest of the day. */
+  private void changeKeys() throws IOException {
+    var file = cluster.data.resolveSibling(customerKey());
+    Files.writeString(file, Base64.getEncoder().encodeToString(SecureRandom.getSeed(32)));
+    cluster.runKeys("add", customerKey(), "--file=" + file);
+    cluster.runKeys("rotate", "--table=" + AgingRun.TABLE, "--no-wait");
+    cluster.runKeys("rotate", "--cluster-key", "--no-wait");
+  }
+
   /** The jobs run at the same time. */
   private void runDataJobs() throws IOException {
     cluster.store.put("files", "import/items.json", item("`k`:{`S`:`a`},`e`:{`L`:[{`N`:`1`}]}"));
@@ -161,9 +182,11 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
             "ImportTable",
             """
             {`S3BucketSource`:{`S3Bucket`:`files`,`S3KeyPrefix`:`import/`},`InputFormat`:`DYNAMODB_JSON`,
-             `TableCreationParameters`:{`TableName`:`%s`,%s,%s}}
+             `TableCreationParameters`:{`TableName`:`%s`,
+               `SSESpecification`:{`Enabled`:true,`SSEType`:`KMS`,`KMSMasterKeyId`:`%s`},%s,%s}}
             """,
             imported(),
+            customerKey(),
             KEY,
             VECTOR_INDEX);
     var bulkPut =
@@ -193,8 +216,8 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
     awaitJob("Import", imports, "COMPLETED");
     awaitJob("BulkOperation", bulkPut, "COMPLETED");
     awaitJob("Export", export, "COMPLETED");
-    awaitActive(cluster, restored());
-    awaitActive(cluster, imported());
+    cluster.awaitActive(restored());
+    cluster.awaitActive(imported());
     callWhenUnused("DeleteBackup", "{`BackupArn`:`%s`}".formatted(backupArn));
     deleteTable(restored());
     deleteTable(imported());
@@ -235,11 +258,26 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
         });
   }
 
-  /** Deletes what {@link #run} has left. The scalable target and the policy go with the table. */
+  /** The control plane has one member, which steps down and is elected again. */
+  private void endTerms() {
+    double term = controlPlaneTerm();
+    cluster.clock.pause();
+    cluster.await("the control plane has a new term", () -> controlPlaneTerm() > term);
+  }
+
+  private double controlPlaneTerm() {
+    return AgingCluster.total(cluster.series(), "stator_control_plane_raft_term");
+  }
+
+  /** Deletes what {@link #run} has left. Policies and destinations go with their table. */
   void delete() {
-    cluster.await("the trigger has delivered", () -> Files.exists(triggerFiles.resolve(table())));
-    cluster.run(new TriggerCommand(), "remove", "t" + number);
+    cluster.await("the changes are delivered", () -> destinations.haveChangesOf(table()));
+    cluster.run("trigger", "remove", "t" + number);
+    identities().delete();
+    cluster.runKeys("remove", customerKey());
     deleteTable(table());
+    global().removeReplica();
+    deleteTable(global().name());
   }
 
   private void deleteTable(String table) {
@@ -250,7 +288,7 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Path trig
     cluster.await(
         operation + " is accepted",
         () -> {
-          var reply = cluster.attempt(operation, request);
+          var reply = cluster.east.attempt(operation, request);
           return !reply.errorCode().endsWith("InUseException") && reply.require(operation).ok();
         });
   }

@@ -64,10 +64,16 @@ final class SkippingClock implements InstantSource {
   synchronized void skip(Duration time) {
     skippedSeconds += time.toSeconds();
     int count = (int) skips.get(0);
-    skips.put(1 + 2 * count, Duration.between(Instant.EPOCH, Instant.now()).toNanos());
-    skips.put(2 + 2 * count, skippedSeconds);
+    skips.put(2 + 2 * count, Duration.between(Instant.EPOCH, Instant.now()).toNanos());
+    skips.put(3 + 2 * count, skippedSeconds);
     VarHandle.releaseFence();
     skips.put(0, count + 1);
+  }
+
+  /** Skips a minute that Ratis takes for a pause of the JVM, so that every leader steps down. */
+  synchronized void pause() {
+    skip(Duration.ofMinutes(1));
+    skips.put(1, skippedSeconds);
   }
 
   @Override

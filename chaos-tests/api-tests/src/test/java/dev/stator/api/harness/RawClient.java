@@ -69,6 +69,10 @@ public final class RawClient {
     return endpoint;
   }
 
+  public String region() {
+    return region;
+  }
+
   /** Posts JSON text to an operation, over a connection of its own. */
   public RawAnswer call(String operation, String json) {
     return send(request(operation, json));

@@ -61,6 +61,11 @@ public final class Kinesalite implements AutoCloseable {
     endpoint.resolve("/faults/" + mode).toURL().openStream().close();
   }
 
+  /** Whether a stream has a change of this table. */
+  public boolean hasChange(String stream, String table) {
+    return records(stream).stream().anyMatch(each -> text(each, "tableName").equals(table));
+  }
+
   /** Returns all records of a stream, shard by shard. */
   List<JsonNode> records(String name) {
     var records = new ArrayList<JsonNode>();
