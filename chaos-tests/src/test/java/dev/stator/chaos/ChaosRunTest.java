@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * table in the runs with a planted bug, such as 1,4).
  */
 @Slow
+@Isolated("its servers must answer clients with short timeouts")
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
   private static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";

@@ -5,26 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.chaos.fault.DockerTrial;
 import dev.stator.testing.DockerEngine;
+import dev.stator.testing.SharedPackages;
 import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The container driver. The system property chaos.seconds sets the duration of its chaos run. */
 @Soak
+@Isolated("its servers must answer clients with short timeouts")
 class DockerChaosTest {
   private static final Duration BUILD_AND_START_TIMEOUT = Duration.ofMinutes(15);
 
   @AutoClose private static DockerEngine engine;
+  private static Optional<Path> tree = Optional.empty();
 
   @BeforeAll
   static void startEngine() throws IOException {
     engine = DockerEngine.start();
+    tree = SharedPackages.tree();
     engine.importDebian("local/stator-base", "iptables", "iproute2", "libfaketime", "curl");
   }
 
@@ -66,10 +72,7 @@ class DockerChaosTest {
   }
 
   private static ProcessBuilder withPrebuiltTree(ProcessBuilder java) {
-    var tree = System.getProperty("stator.test.tree");
-    if (tree != null) {
-      java.command().add(1, "-Dchaos.tree=" + tree);
-    }
+    tree.ifPresent(path -> java.command().add(1, "-Dchaos.tree=" + path));
     return java;
   }
 }

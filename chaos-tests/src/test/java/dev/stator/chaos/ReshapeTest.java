@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A cluster of real processes that is split, moved, merged, drained and rebuilt by jobs while a
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(420)
 @Soak
+@Isolated("its servers must answer clients with short timeouts")
 class ReshapeTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int KEYS = 200;

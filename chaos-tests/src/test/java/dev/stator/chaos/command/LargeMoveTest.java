@@ -12,6 +12,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Moves a large partition under continuous writes, and kills the receiving node during the snapshot
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
  */
 @NullMarked
 @Soak
+@Isolated("its load needs all cores")
+@ProductionJvm
 class LargeMoveTest {
   private static final long PARTITION_BYTES = 3_000_000_000L;
   private static final long WRITE_BYTES_PER_SECOND = 4_000_000;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /**
@@ -45,6 +46,7 @@ import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
 @Soak
+@Isolated("its servers must answer clients with short timeouts")
 class ReshapingCommandsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String UNCHANGED =

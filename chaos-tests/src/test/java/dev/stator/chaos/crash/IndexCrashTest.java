@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A table of a cluster of real processes is given an index while it is written to, and processes
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(300)
 @Soak
+@Isolated("its servers must answer clients with short timeouts")
 class IndexCrashTest {
   private static final int ITEMS = 10_000;
 

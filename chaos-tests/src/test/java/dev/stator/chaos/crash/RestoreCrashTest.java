@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A restore of large items with global indexes survives a split and the deaths of a node and the
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(600)
 @Soak
+@Isolated("its servers must answer clients with short timeouts")
 class RestoreCrashTest {
   private static final int ITEMS = 3_000;
   private static final int LARGE_EVERY = 20;

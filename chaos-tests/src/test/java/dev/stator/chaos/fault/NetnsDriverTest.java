@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Each fault is felt by real processes, and healed; nothing is left behind, even after a kill. */
 @Soak
+@Isolated("measures the effect of network and disk faults")
 class NetnsDriverTest {
   @Test
   void everyFaultIsFeltAndHealed(@TempDir Path folder) throws IOException {

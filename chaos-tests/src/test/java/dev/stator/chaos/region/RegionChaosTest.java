@@ -28,12 +28,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three regions with skewed clocks write the same keys of a global table during faults. {@code
  * -Dchaos.seconds} sets the duration. See docs/internals/chaos.md.
  */
 @Soak
+@Isolated("the servers of three regions need all cores")
 class RegionChaosTest {
   private static final int WRITES_PER_FAULT = 150;
   private static final int ECHO_WRITES = 40;

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
@@ -37,6 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
  */
 @Slow
 @Soak
+@Isolated("the servers of three regions need all cores")
 class StretchedClusterTest {
   private static final Duration ROUND_TRIP = Duration.ofMillis(80);
   private static final Duration TIMEOUT = Duration.ofMinutes(4);

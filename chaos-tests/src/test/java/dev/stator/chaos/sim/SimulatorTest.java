@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Search;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs fixed seeds of the simulator. {@code ./build sim} runs fresh ones. */
 @Slow
+@ProductionJvm
 class SimulatorTest {
   private static final int SEEDS = 48;
   private static final int SOAK_SEEDS = 200;

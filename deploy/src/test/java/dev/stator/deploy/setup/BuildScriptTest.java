@@ -3,6 +3,9 @@ package dev.stator.deploy.setup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +81,23 @@ class BuildScriptTest extends ScriptFixture {
   })
   void anOptionThatDoesNotApplyIsRefused(String arguments, String message) throws IOException {
     assertContains(run("bash build " + arguments, 2), message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"README.md, true", "deploy/systemd/unit, false", "deploy/target/stator/built, false"})
+  void theScenariosKeepTheirPackagesUntilAnInputChanges(String changed, boolean kept)
+      throws IOException {
+    jdk("jdk", "25.0.3");
+    variables.put("JAVA_HOME", directory.resolve("jdk").toString());
+    run("mkdir deploy/{packaging,systemd,examples,monitoring}; touch NOTICE", 0);
+    runTests("compile");
+    var version = write("deploy/target/scenario-dist/stator/VERSION", "");
+    var packaged = Instant.now().plusSeconds(3_600);
+    Files.setLastModifiedTime(version, FileTime.from(packaged));
+    Files.setLastModifiedTime(write(changed, ""), FileTime.from(packaged.plusSeconds(60)));
+
+    runTests("scenarios");
+    assertEquals(kept, Files.exists(version));
   }
 
   private String runTests(String arguments) throws IOException {

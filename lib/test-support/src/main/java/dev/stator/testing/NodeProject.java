@@ -1,8 +1,11 @@
 package dev.stator.testing;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,18 +17,25 @@ public final class NodeProject {
 
   /**
    * Installs the project below the module's target directory, and prepares a command that runs its
-   * script there. Needs node and npm: see {@link Prerequisites}.
+   * script there. Needs node and npm: see {@link Prerequisites}. Several test JVMs may use the same
+   * project at the same time.
    */
-  public static ProcessBuilder command(String module, String project, String script)
+  public static synchronized ProcessBuilder command(String module, String project, String script)
       throws IOException {
     var node = Prerequisites.program("node").toString();
     var source = Checkout.ROOT.resolve(module).resolve("src/test/resources").resolve(project);
     var home = Checkout.ROOT.resolve(module).resolve("target").resolve(project);
     Files.createDirectories(home);
-    for (var file : List.of("package.json", "package-lock.json", script)) {
-      Files.copy(source.resolve(file), home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+    try (var lockFile = FileChannel.open(home.resolve("install.lock"), CREATE, WRITE);
+        var _ = lockFile.lock()) {
+      for (var file : List.of("package.json", "package-lock.json", script)) {
+        var copy = home.resolve(file);
+        if (!Files.exists(copy) || Files.mismatch(source.resolve(file), copy) >= 0) {
+          Files.copy(source.resolve(file), copy, StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+      install(home);
     }
-    install(home);
     return TestProcess.command(List.of(node, script)).directory(home.toFile());
   }
 

@@ -56,9 +56,11 @@ public final class TestProcess implements AutoCloseable {
     environment.put("STATOR_NO_BUILD", "1");
     environment.put("STATOR_MEMORY", "small"); // the same heaps on every machine
     environment.put("STATOR_BALANCER", "false"); // a test that needs it passes --balancer
-    // A TLS handshake is slow while tests run in parallel. Soak tests run alone, and pause servers.
+    // A TLS handshake is slow while three test JVMs run. Soak tests wait for paused servers.
     environment.put("STATOR_CONNECT_TIMEOUT", Tier.choose("60s", "10s"));
-    environment.put("STATOR_RUN_DIR", Checkout.ROOT.resolve("target/run").toString());
+    // A command without an endpoint must not find the routers of another test JVM.
+    var registry = Checkout.ROOT.resolve("target/run/" + ProcessHandle.current().pid());
+    environment.put("STATOR_RUN_DIR", registry.toString());
     return builder;
   }
 

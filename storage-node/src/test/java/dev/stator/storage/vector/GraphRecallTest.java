@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.table.DistanceFunction;
 import dev.stator.storage.vector.Embeddings.Shape;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Zeros, duplicates, mixed lengths and deletions do not lower a graph's recall. */
+@ProductionJvm
 class GraphRecallTest {
   private static final int QUERIES = 100;
 

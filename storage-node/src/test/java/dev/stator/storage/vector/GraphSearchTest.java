@@ -14,6 +14,7 @@ import dev.stator.storage.fixture.TestKeys;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.row.ValueCodec;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An index with a graph finds nearly all of the exact results, and compares far fewer vectors. */
 @NullMarked
+@ProductionJvm
 class GraphSearchTest {
   private static final int BATCH = 250;
 

@@ -7,6 +7,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damage to the files of an index is detected, counted and repaired. */
 @NullMarked
+@ProductionJvm
 class IndexDamageTest extends SmallIndexFixture {
   /** Returns a replica whose index is committed as one segment, which no merge replaces. */
   private TestReplica withOneSegment(VectorNode node) throws IOException {

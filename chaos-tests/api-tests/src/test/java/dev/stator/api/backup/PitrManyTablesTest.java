@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Hundreds of tables with PITR, all of which are written. */
 @Soak
+@ProductionJvm
 class PitrManyTablesTest {
   private static final int TABLES = 300;
 

@@ -3,17 +3,21 @@ package dev.stator.api.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /** With the default thresholds, a benchmark splits a new table, and no write is lost or fails. */
 @Soak
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Isolated("its load needs all cores")
+@ProductionJvm
 class DefaultSplitTest {
   @Test
   void aZipfianLoadSplitsANewTable() {

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the demos as a user does. Each checks its own result, which the exit code reports. */
 @Soak
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Isolated("the experiments check latencies and error rates")
 class DemosTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(8);
 

@@ -24,10 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs {@code stator experiment} as a user does, in a copy of the examples. */
 @Soak
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Isolated("the experiments check latencies and error rates")
 class ExperimentTest {
   private static final Path EXAMPLES = Checkout.ROOT.resolve("deploy/examples/experiments");
   private static final Duration TIMEOUT = Duration.ofMinutes(8);

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real processes whose names resolve late, or to addresses that change. */
 @Soak
+@Isolated("no request may time out while servers restart")
 class ChangingAddressesTest {
   private static final String TABLE =
       """

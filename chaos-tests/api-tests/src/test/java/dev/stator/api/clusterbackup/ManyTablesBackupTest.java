@@ -9,14 +9,18 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.concurrent.Parallel;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Backs up and restores a cluster with the most tables that it can have. */
 @Soak
+@Isolated("its load needs all cores")
+@ProductionJvm
 class ManyTablesBackupTest {
   private static final int TABLES = Integer.getInteger("stator.test.tables", 10_000);
   private static final int CLIENTS = 32;

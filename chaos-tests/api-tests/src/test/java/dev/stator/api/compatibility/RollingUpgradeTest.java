@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /**
@@ -33,6 +34,7 @@ import software.amazon.awssdk.protocols.jsoncore.JsonNode;
  */
 @Slow
 @ExtendedInSoak
+@Isolated("starts many JVMs without an AOT cache")
 class RollingUpgradeTest {
   private MixedCluster cluster;
   private ContinuousWriter writer;

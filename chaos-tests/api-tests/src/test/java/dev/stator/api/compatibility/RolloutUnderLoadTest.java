@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.stator.api.harness.CheckedLoad;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
@@ -18,11 +19,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Upgrades and resizes a cluster while {@code stator bench --check} writes small and large items.
  */
 @Soak
+@Isolated("starts many JVMs without an AOT cache")
+@ProductionJvm
 class RolloutUnderLoadTest {
   private static final List<String> ADDED_NODES = List.of("n4", "n5", "n6");
   private static final int PARTITIONS = 12;

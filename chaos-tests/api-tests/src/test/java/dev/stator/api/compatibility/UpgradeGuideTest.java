@@ -17,9 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the steps of docs/operate/upgrade.md from the last release, and compares their output. */
 @Soak
+@Isolated("starts many JVMs without an AOT cache")
 class UpgradeGuideTest {
   private static final Pattern BLOCK_IN_A_STEP = Pattern.compile("(?ms)^ +```\\w+\n(.*?)^ +```");
 

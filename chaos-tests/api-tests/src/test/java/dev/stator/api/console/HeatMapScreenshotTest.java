@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
  */
 @Soak
 @InBrowser
+@Isolated("splits tables at fixed times")
 class HeatMapScreenshotTest {
   private static final int PERIOD_SECONDS = 80;
   private static final int WARM_UP_SECONDS = 8;

@@ -16,12 +16,14 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the command of the Dockerfile's build stage on only the files that .dockerignore admits. It
  * runs outside the engine, which does not reach Maven Central.
  */
 @Soak
+@Isolated("the build needs all cores")
 class BuildStageTest {
   @AutoClose private DockerEngine engine;
 

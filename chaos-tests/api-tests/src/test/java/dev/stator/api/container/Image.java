@@ -2,6 +2,7 @@ package dev.stator.api.container;
 
 import dev.stator.testing.Checkout;
 import dev.stator.testing.DockerEngine;
+import dev.stator.testing.SharedPackages;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,17 +33,17 @@ final class Image {
 
   /**
    * Provides a minimal Debian as BASE_IMAGE, and a BUILD_IMAGE that already has the distribution.
-   * That is packaged from this checkout, unless stator.test.tree names another. It has the AOT
+   * That is packaged from this checkout, unless there are {@link SharedPackages}. It has the AOT
    * cache, because every health check starts a JVM.
    */
   static void provideBases(DockerEngine engine, Path directory) throws IOException {
-    var tree = System.getProperty("stator.test.tree");
+    var tree = SharedPackages.tree().orElse(null);
     if (tree == null) {
-      tree = directory.resolve("distribution").toString();
+      tree = directory.resolve("distribution");
       var makeTree = Checkout.ROOT.resolve("deploy/packaging/make-tree").toString();
-      DockerEngine.run(TestProcess.command(List.of(makeTree, tree)));
+      DockerEngine.run(TestProcess.command(List.of(makeTree, tree.toString())));
     }
-    provideBasesWith(engine, Path.of(tree));
+    provideBasesWith(engine, tree);
   }
 
   /** The same with a given distribution. */

@@ -18,11 +18,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs every service of the Compose clusters except Grafana, which Debian does not package. */
 @Soak
+@Isolated("no request may time out while servers restart")
 class ThreeZonesTest {
 
   private static final String ENDPOINT = "http://127.0.0.1:8000";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Follows the procedures of docs/operate/deploy/kubernetes.md under writes. The tests share the
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Soak
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Isolated("the kubelets and their pods get the CPU share of one thread")
 class ChartOperationsTest {
   private static KubernetesCluster cluster;
   private static Namespace namespace;

@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Loses machines, and then the whole release. The tests share it, and each can also run alone. */
 @Soak
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Isolated("the kubelets and their pods get the CPU share of one thread")
 class ChartRecoveryTest {
   private static final String STORE = "--set objectStore.volumeClaim=store";
   private static final String CREATE_STORE =

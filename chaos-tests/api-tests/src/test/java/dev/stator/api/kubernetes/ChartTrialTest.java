@@ -12,9 +12,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Follows the guide's instructions for a cluster of one machine. */
 @Slow
+@Isolated("the kubelets and their pods get the CPU share of one thread")
 class ChartTrialTest {
   private static KubernetesCluster cluster;
 

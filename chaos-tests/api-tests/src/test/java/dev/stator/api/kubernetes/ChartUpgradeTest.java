@@ -20,9 +20,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Upgrades releases of earlier charts under writes. */
 @Soak
+@Isolated("the kubelets and their pods get the CPU share of one thread")
 class ChartUpgradeTest {
   private static final String OLDEST_CHART = "07c08d4f";
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import dev.stator.testing.Await;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Prerequisites;
+import dev.stator.testing.SharedPackages;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,14 +97,10 @@ final class Kubelets implements AutoCloseable {
     }
   }
 
-  private static List<String> makeImages(Path parent, Options options) {
+  private static List<String> makeImages(Path parent, Options options) throws IOException {
     var archives = new ArrayList<>(List.of(makeImage(parent, "pause")));
-    String dist = System.getProperty("stator.test.dist");
-    String tree = System.getProperty("stator.test.tree", dist == null ? null : dist + "/stator");
-    archives.add(
-        tree == null
-            ? makeImage(parent, "current")
-            : makeImage(parent, "current", Checkout.ROOT.resolve(tree).toString()));
+    var tree = SharedPackages.tree().map(Path::toString).stream().toArray(String[]::new);
+    archives.add(makeImage(parent, "current", tree));
     if (options.lastRelease()) {
       archives.add(makeImage(parent, "last-release"));
     }

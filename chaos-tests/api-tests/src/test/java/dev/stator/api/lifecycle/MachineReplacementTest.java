@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Replaces three machines in turn, as a node pool upgrade does. Each holds a member and a storage
  * node, which return with empty directories and unchanged flags. Only {@code /ready} is awaited.
  */
 @Soak
+@Isolated("no request may time out while servers restart")
 class MachineReplacementTest {
   @TempDir Path directory;
   private final List<List<Server>> machines = new ArrayList<>();

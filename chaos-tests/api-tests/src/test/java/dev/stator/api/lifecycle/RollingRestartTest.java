@@ -7,6 +7,7 @@ import dev.stator.api.harness.CheckedLoad;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -17,11 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restarts every process under load, and waits for nothing but {@code /ready} in between. */
 @Soak
+@Isolated("no request may time out while servers restart")
+@ProductionJvm
 class RollingRestartTest {
   @TempDir Path directory;
   private final List<Server> servers = new ArrayList<>();

@@ -11,6 +11,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.Keyspace;
 import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -43,6 +45,8 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 /** Three storage nodes with many replicas each take writes while one is killed and restarted. */
 @Soak
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Isolated("its load needs all cores")
+@ProductionJvm
 class ManyReplicasTest {
   private static final int ITEMS_PER_PHASE = 600;
   private static final int CLIENTS = 16;

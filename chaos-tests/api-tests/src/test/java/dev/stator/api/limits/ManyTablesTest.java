@@ -14,6 +14,7 @@ import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.model.Bytes;
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Fills a cluster with tables until it refuses more, then kills its processes. It reaches the limit
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * LargeMetadataTest checks both limits in CI.
  */
 @Soak
+@Isolated("its load needs all cores")
+@ProductionJvm
 class ManyTablesTest {
   private static final int TABLES = 10_000;
   private static final int CLIENTS = 8;

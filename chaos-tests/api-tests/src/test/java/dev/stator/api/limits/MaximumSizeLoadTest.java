@@ -9,6 +9,7 @@ import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
 import java.io.IOException;
@@ -28,9 +29,12 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Many clients send every item operation at its maximum size to one router with a small heap. */
 @Soak
+@Isolated("its load needs all cores")
+@ProductionJvm
 class MaximumSizeLoadTest {
   private static final int CLIENTS = Tier.choose(48, 256);
   private static final int REPORT_SECONDS = 10;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.client.support.cluster.ClusterSpec;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
@@ -15,11 +16,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An overloaded cluster throttles instead of failing, and applies no write that it throttled. */
 @Soak
+@Isolated("its load needs all cores")
+@ProductionJvm
 class OverloadTest {
   private static TestCluster start() {
     return new TestCluster(new ClusterSpec(1, 3, 1, null).withSplitNewTables(4));

@@ -9,6 +9,7 @@ import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.key.Keyspace;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import dev.stator.testing.cluster.TestClient;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -45,6 +47,8 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
  */
 @Soak
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Isolated("its load needs all cores")
+@ProductionJvm
 class WrittenReplicasTest {
   private static final int TABLES = 4;
   private static final String NODE_MEMORY = "2g";

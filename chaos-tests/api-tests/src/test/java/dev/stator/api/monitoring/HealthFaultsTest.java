@@ -38,9 +38,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Injects faults into real processes. Each finding must appear and clear in every output. */
 @Soak
+@Isolated("other load could cause findings about latency")
 class HealthFaultsTest {
   private static final Expected STORE_GONE =
       new Expected("OBJECT_STORE", "FAILURE", "object store is unavailable");

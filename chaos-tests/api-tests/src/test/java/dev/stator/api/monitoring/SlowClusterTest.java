@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -35,6 +36,7 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
 /** Faults in a cluster of processes appear in the right stage, whichever router had the request. */
 @Soak
+@Isolated("other load could cause findings about latency")
 class SlowClusterTest {
   @Test
   void faultsAppearInTheirStages() throws Exception {

@@ -1,6 +1,7 @@
 package dev.stator.api.packaging;
 
 import dev.stator.testing.Checkout;
+import dev.stator.testing.SharedPackages;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +15,11 @@ record Packages(Path directory) {
 
   private static @Nullable Packages built;
 
-  /** Packages the compiled server once. {@code -Dstator.test.dist=DIR} names existing packages. */
+  /** Packages the compiled server once, unless there are {@link SharedPackages}. */
   static synchronized Packages get() throws IOException {
-    String existing = System.getProperty("stator.test.dist");
-    if (existing != null) {
-      return new Packages(Checkout.ROOT.resolve(existing));
+    var shared = SharedPackages.directory();
+    if (shared.isPresent()) {
+      return new Packages(shared.get());
     }
     if (built == null) {
       Path directory = Files.createTempDirectory("stator-dist-");

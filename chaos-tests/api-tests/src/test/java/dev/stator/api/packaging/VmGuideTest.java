@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the commands of docs/operate/deploy/vms.md on machines with their own systemd and no Java.
  */
 @Soak
+@Isolated("its machines need all cores")
 class VmGuideTest {
   private static final List<String> SERVERS = List.of("db1", "db2", "db3");
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
@@ -46,6 +47,7 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
  */
 @Soak
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Isolated("rebuilds the projects in deploy/smoke, which ClientsTest also uses")
 class ApplicationsTest {
   private static final String ITEMS = "items";
   private static final String SECRETS = "secrets";

@@ -4,6 +4,7 @@ import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.runtime.pki.SecurityChoice;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import dev.stator.testing.cluster.TestClient;
 import dev.stator.testing.cluster.TestCluster;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @Soak
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProductionJvm
 class VectorClusterTest {
   private static final int ITEMS = Integer.getInteger("stator.test.vectors", 20_000);
   private static final String INDEX = "COSINE";

@@ -14,6 +14,7 @@ import dev.stator.proto.log.TransactionCommand;
 import dev.stator.storage.Features;
 import dev.stator.storage.read.RowResult;
 import dev.stator.storage.row.RowFormat;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeds of the transaction simulation; see docs/internals/simulator.md. */
 @Slow
+@ProductionJvm
 class TransactionSimulationTest {
   private static final int SEEDS = Integer.getInteger("sim.transactionSeeds", Tier.choose(8, 500));
   private static final int SEEDS_PER_BUG_MAX = 300;

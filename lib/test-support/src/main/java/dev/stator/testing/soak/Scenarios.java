@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /**
  * The selected scenarios, and which of them a release still needs.
@@ -17,6 +18,9 @@ final class Scenarios {
   static final int FAILED_OR_SKIPPED = 1;
   static final int SOME_OUTSTANDING = 3;
 
+  /** Shorter scenarios keep their order, in which neighbours share a JVM and its clusters. */
+  private static final Duration LONG = Duration.ofMinutes(2);
+
   enum State {
     PASSED,
     /** The scenario has not run to its end for this release, or it was reset. */
@@ -28,11 +32,18 @@ final class Scenarios {
   private final SoakHistory history;
   private final String release;
   private final List<SoakTask> tasks;
+  private final int parallelism;
 
-  Scenarios(SoakHistory history, String release, List<SoakTask> tasks) {
+  Scenarios(SoakHistory history, String release, List<SoakTask> tasks, int parallelism) {
     this.history = history;
     this.release = release;
     this.tasks = tasks;
+    this.parallelism = parallelism;
+  }
+
+  /** Returns how many scenarios run at a time. The integration tier has the same maximum. */
+  static int parallelism(int cores) {
+    return Math.min(cores, 3);
   }
 
   State state(SoakTask task) {
@@ -48,12 +59,24 @@ final class Scenarios {
     };
   }
 
-  /** Returns the scenarios to run. Failures come last, so that they cannot use up every run. */
+  /**
+   * Returns the scenarios to run. Failures come last, so that they cannot use up every run. Within
+   * each state, the isolated scenarios follow the others, and the longest come first. The runners
+   * therefore wait for each other only once, and briefly.
+   */
   List<SoakTask> remaining() {
     return tasks.stream()
         .filter(task -> state(task) != State.PASSED)
-        .sorted(Comparator.comparing(this::state))
+        .sorted(
+            Comparator.comparing(this::state)
+                .thenComparing(SoakTask::isolated)
+                .thenComparing(this::durationIfLong, Comparator.reverseOrder()))
         .toList();
+  }
+
+  private Duration durationIfLong(SoakTask task) {
+    var needs = history.of(task).needs();
+    return needs.compareTo(LONG) < 0 ? Duration.ZERO : needs;
   }
 
   /** Makes the scenarios outstanding, and keeps the commit and duration of their last pass. */
@@ -114,10 +137,17 @@ final class Scenarios {
     return tasks.stream().filter(task -> state(task) == state).count();
   }
 
+  /** Estimates the duration of a run of these scenarios. */
   private long minutes(List<SoakTask> selected) {
+    var isolated = seconds(selected, /* isolated= */ true);
+    var others = seconds(selected, /* isolated= */ false);
+    return (isolated.getSum() + Math.max(others.getSum() / parallelism, others.getMax())) / 60;
+  }
+
+  private LongSummaryStatistics seconds(List<SoakTask> selected, boolean isolated) {
     return selected.stream()
-        .map(task -> history.of(task).needs())
-        .reduce(Duration.ZERO, Duration::plus)
-        .toMinutes();
+        .filter(task -> task.isolated() == isolated)
+        .mapToLong(task -> history.of(task).needs().toSeconds())
+        .summaryStatistics();
   }
 }

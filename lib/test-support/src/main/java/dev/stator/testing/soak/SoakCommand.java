@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /** The main class of {@code ./build scenarios} and {@code ./build soak --minutes}. */
 final class SoakCommand {
@@ -25,6 +26,7 @@ final class SoakCommand {
   private final SoakHistory history;
   private final String release;
   private final String commit;
+  private volatile boolean stopping;
 
   private SoakCommand(Instant deadline, SoakHistory history, String release, String commit) {
     this.deadline = deadline;
@@ -35,7 +37,8 @@ final class SoakCommand {
 
   /**
    * Takes ACTION SECONDS HISTORY RELEASE COMMIT PATTERNS MODULE... The action is soak, scenarios,
-   * list or reset. The test JVMs get this JVM's options.
+   * list or reset. The test JVMs get this JVM's options. The system properties
+   * stator.quickStart.testJvm and stator.quickStart.servers have the quick-start options.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     var deadline =
@@ -59,13 +62,14 @@ final class SoakCommand {
       System.out.println("No scenario matches. See the names in ./build scenarios --list.");
       return USAGE_ERROR;
     }
-    var scenarios = new Scenarios(history, release, selected);
+    int parallelism = Scenarios.parallelism(Runtime.getRuntime().availableProcessors());
+    var scenarios = new Scenarios(history, release, selected, parallelism);
     switch (action) {
       case "list" -> scenarios.list(State.values()).forEach(System.out::println);
       case "reset" -> scenarios.reset(Instant.now());
       case "scenarios" -> {
         System.out.println(scenarios.summary());
-        var results = newRun(SCENARIO_REPORTS).run(scenarios.remaining(), deadline);
+        var results = newRun(SCENARIO_REPORTS, parallelism).run(scenarios.remaining(), deadline);
         scenarios.list(State.FAILED, State.SKIPPED).forEach(System.out::println);
         int deferred = Collections.frequency(results.values(), SoakResult.DEFERRED);
         if (deferred > 0) {
@@ -79,31 +83,55 @@ final class SoakCommand {
   }
 
   private int soak(List<SoakTask> tasks) throws IOException, InterruptedException {
-    var run = newRun(SOAK_REPORTS);
+    var run = newRun(SOAK_REPORTS, 1);
     return summarize(run.run(run.oldestPassFirst(tasks), deadline)) ? 0 : 1;
   }
 
-  private SoakRun newRun(Path reports) {
+  private SoakRun newRun(Path reports, int parallelism) {
     System.out.println("Each task's output is in " + reports + ".");
-    var worker =
-        new WorkerProcess(ManagementFactory.getRuntimeMXBean().getInputArguments(), reports);
-    var stopping = new AtomicBoolean();
+    var options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    var quickStart =
+        new WorkerProcess.QuickStart(
+            System.getProperty("stator.quickStart.testJvm", ""),
+            System.getProperty("stator.quickStart.servers", ""));
+    var clock = InstantSource.system();
+    var runners =
+        Stream.generate(() -> runner(new WorkerProcess(options, quickStart, clock, reports)))
+            .limit(parallelism)
+            .toList();
+    return new SoakRun(history, release, commit, clock, runners);
+  }
+
+  /** Each worker has its own shutdown hook, so that the workers stop at the same time. */
+  private SoakRun.Runner runner(WorkerProcess worker) {
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() -> {
-              stopping.set(true);
+              stopping = true;
               worker.close();
             }));
-    SoakRun.Runner runner =
-        (task, timeIsUp) -> {
-          var result = worker.run(task, timeIsUp);
-          if (stopping.get()) {
-            // A signal has ended the task, which is no failure. This call waits for the shutdown.
-            System.exit(1);
-          }
-          return result;
-        };
-    return new SoakRun(history, release, commit, InstantSource.system(), runner);
+    return new SoakRun.Runner() {
+      @Override
+      public SoakResult run(SoakTask task, BooleanSupplier timeIsUp)
+          throws IOException, InterruptedException {
+        exitIfStopping();
+        var result = worker.run(task, timeIsUp);
+        exitIfStopping();
+        return result;
+      }
+
+      @Override
+      public void stopProcesses() {
+        worker.close();
+      }
+    };
+  }
+
+  /** A task that a signal has ended did not fail, so its result must not be recorded. */
+  private void exitIfStopping() {
+    if (stopping) {
+      System.exit(1); // Waits for the shutdown, and never returns.
+    }
   }
 
   /** Returns whether the run has passed. */

@@ -2,9 +2,11 @@ package dev.stator.testing.soak;
 
 import static org.junit.platform.commons.support.AnnotationSupport.isAnnotated;
 
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Soak;
 import java.io.File;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -54,10 +57,9 @@ final class SoakDiscovery {
     try (var loader = new URLClassLoader(urls.toArray(URL[]::new), previous)) {
       Thread.currentThread().setContextClassLoader(loader);
       var methods = methods(testClasses).filter(test -> matches(only, source(test))).toList();
-      var tasks = group(methods, new SoakTask.Jvm(module, classPath, List.of()), "");
+      var tasks = group(methods, module, classPath, /* onePartition= */ false);
       var repeated = methods.stream().filter(SoakDiscovery::runsInBothLayouts).toList();
-      tasks.addAll(
-          group(repeated, new SoakTask.Jvm(module, classPath, ONE_PARTITION), "-one-partition"));
+      tasks.addAll(group(repeated, module, classPath, /* onePartition= */ true));
       return tasks;
     } finally {
       Thread.currentThread().setContextClassLoader(previous);
@@ -77,7 +79,9 @@ final class SoakDiscovery {
   }
 
   private static List<SoakTask> group(
-      List<TestIdentifier> methods, SoakTask.Jvm jvm, String suffix) {
+      List<TestIdentifier> methods, Path module, String classPath, boolean onePartition) {
+    var suffix = onePartition ? "-one-partition" : "";
+    var options = onePartition ? ONE_PARTITION : List.<String>of();
     var byName = new TreeMap<String, List<TestIdentifier>>();
     for (var test : methods) {
       byName.computeIfAbsent(taskName(source(test)) + suffix, _ -> new ArrayList<>()).add(test);
@@ -86,11 +90,21 @@ final class SoakDiscovery {
     byName.forEach((name, tests) -> {
       var ids = tests.stream().map(TestIdentifier::getUniqueId).toList();
       boolean soakOnly = tests.stream().anyMatch(test -> hasTag(test, "soak"));
-      boolean onePartition = jvm.options().equals(ONE_PARTITION);
       boolean scenario = tests.stream().anyMatch(test -> isScenario(test.getTags(), onePartition));
-      tasks.add(new SoakTask(name, jvm, ids, soakOnly, scenario));
+      var testClass = source(tests.getFirst()).getJavaClass();
+      var jvm =
+          new SoakTask.Jvm(module, classPath, options, isMarked(testClass, ProductionJvm.class));
+      tasks.add(
+          new SoakTask(name, jvm, ids, soakOnly, scenario, isMarked(testClass, Isolated.class)));
     });
     return tasks;
+  }
+
+  /** Returns whether the class, a superclass or an enclosing class has the annotation. */
+  static boolean isMarked(Class<?> testClass, Class<? extends Annotation> annotation) {
+    var enclosing = testClass.getEnclosingClass();
+    return isAnnotated(testClass, annotation)
+        || (enclosing != null && isMarked(enclosing, annotation));
   }
 
   /** A scenario checks a fixed behaviour that CI does not check in this layout. */

@@ -7,26 +7,52 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs tasks in a {@link SoakWorker}, which it replaces when a task needs other settings. */
+/**
+ * Runs one task at a time in a {@link SoakWorker}. It replaces that JVM when a task needs other
+ * settings, and when the JVM is old.
+ */
 final class WorkerProcess implements AutoCloseable {
   /** The time for a test JVM's shutdown hooks, which stop its servers. */
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+  /** A JVM keeps its shared servers, its browser and its {@code TestPorts} until it exits. */
+  private static final Duration REUSE_PERIOD = Duration.ofMinutes(10);
+
   private final List<String> jvmOptions;
+  private final QuickStart quickStart;
+  private final InstantSource clock;
   private final Path reports;
   private volatile @Nullable Process process;
   private SoakTask.@Nullable Jvm jvm;
+  private Instant reusableUntil = Instant.MIN;
 
-  WorkerProcess(List<String> jvmOptions, Path reports) {
+  /** The JVM options that suit short tests: of the test JVM, and of the servers that it starts. */
+  record QuickStart(String testJvm, String servers) {
+    void addTo(ProcessBuilder java) {
+      if (!testJvm.isEmpty()) {
+        java.command().addAll(1, List.of(testJvm.split(" ")));
+      }
+      if (!servers.isEmpty()) {
+        // The user's options come last, so they take precedence.
+        java.environment().merge("STATOR_JAVA_OPTS", servers, (user, quick) -> quick + " " + user);
+      }
+    }
+  }
+
+  WorkerProcess(List<String> jvmOptions, QuickStart quickStart, InstantSource clock, Path reports) {
     this.jvmOptions = jvmOptions;
+    this.quickStart = quickStart;
+    this.clock = clock;
     this.reports = reports;
   }
 
@@ -51,17 +77,24 @@ final class WorkerProcess implements AutoCloseable {
 
   private Process workerFor(SoakTask task) throws IOException {
     var current = process;
-    if (current != null && current.isAlive() && task.jvm().equals(jvm)) {
+    if (current != null
+        && current.isAlive()
+        && task.jvm().equals(jvm)
+        && clock.instant().isBefore(reusableUntil)) {
       return current;
     }
     close();
     jvm = task.jvm();
+    reusableUntil = clock.instant().plus(REUSE_PERIOD);
     var command = new ArrayList<>(jvmOptions);
     command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvm.options());
     var classPath = jvm.classPath() + File.pathSeparator + System.getProperty("java.class.path");
     command.addAll(List.of("-cp", classPath, SoakWorker.class.getName()));
     var builder = new ProcessBuilder(command).directory(jvm.directory().toFile());
+    if (!jvm.production()) {
+      quickStart.addTo(builder);
+    }
     var started = builder.redirectErrorStream(true).start();
     process = started;
     return started;

@@ -2,11 +2,13 @@ package dev.stator.testing.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.soak.Scenarios.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +44,7 @@ class ScenariosTest {
   @Test
   void aKilledRunKeepsItsPasses() throws Exception {
     killedIn = "b";
-    assertThrows(InterruptedException.class, () -> run(600, "a", "b", "c"));
+    assertThrows(IOException.class, () -> run(600, "a", "b", "c"));
     killedIn = "";
     assertEquals("{b=PASSED, c=PASSED}", run(600, "a", "b", "c"));
   }
@@ -107,6 +109,25 @@ class ScenariosTest {
     assertEquals(tasks("a", "b"), scenarios("a", "b").remaining());
   }
 
+  @Test
+  void longScenariosStartFirstAndIsolatedOnesFollowTheOthers() throws Exception {
+    recordDurations(Map.of("a", 10, "b", 100, "c", 300, "d", 600, "isolated2", 900, "failed", 900));
+    results.put("failed", SoakResult.FAILED);
+    run(1_000, "failed");
+
+    assertEquals(
+        tasks("d", "c", "a", "new", "b", "isolated2", "isolated1", "failed"),
+        scenarios("failed", "isolated1", "isolated2", "a", "new", "b", "c", "d").remaining());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a b c isolated, 16", "a long isolated, 30", "isolated, 10"})
+  void theEstimateAllowsForScenariosThatRunTogether(String names, int minutes) throws Exception {
+    recordDurations(Map.of("a", 240, "b", 240, "c", 240, "long", 1_200, "isolated", 600));
+    String summary = scenarios(names.split(" ", -1)).summary();
+    assertTrue(summary.contains("needs about " + minutes + " min"), summary);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "soak, false, true",
@@ -129,17 +150,29 @@ class ScenariosTest {
     return directory.resolve("scenarios.tsv");
   }
 
+  private void recordDurations(Map<String, Integer> seconds) throws IOException {
+    var history = new SoakHistory(file());
+    for (var each : seconds.entrySet()) {
+      var needs = Duration.ofSeconds(each.getValue());
+      history.put(
+          tasks(each.getKey()).getFirst(),
+          new SoakHistory.Entry(now, commit, needs, SoakHistory.Latest.NONE));
+    }
+  }
+
   private List<SoakTask> tasks(String... names) {
-    var jvm = new SoakTask.Jvm(directory, "", List.of());
-    return Stream.of(names).map(name -> new SoakTask(name, jvm, List.of(), true, true)).toList();
+    var jvm = new SoakTask.Jvm(directory, "", List.of(), false);
+    return Stream.of(names)
+        .map(name -> new SoakTask(name, jvm, List.of(), true, true, name.startsWith("isolated")))
+        .toList();
   }
 
   private Scenarios scenarios(String... names) throws IOException {
-    return new Scenarios(new SoakHistory(file()), release, tasks(names));
+    return new Scenarios(new SoakHistory(file()), release, tasks(names), 2);
   }
 
   private String run(int seconds, String... names) throws Exception {
-    return new SoakRun(new SoakHistory(file()), release, commit, () -> now, this::simulate)
+    return new SoakRun(new SoakHistory(file()), release, commit, () -> now, List.of(this::simulate))
         .run(scenarios(names).remaining(), now.plusSeconds(seconds))
         .toString();
   }

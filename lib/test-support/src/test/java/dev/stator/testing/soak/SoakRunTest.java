@@ -47,11 +47,13 @@ class SoakRunTest {
   }
 
   private String run(int seconds, String... names) throws Exception {
-    var jvm = new SoakTask.Jvm(directory, "", List.of());
+    var jvm = new SoakTask.Jvm(directory, "", List.of(), false);
     var tasks =
-        Stream.of(names).map(name -> new SoakTask(name, jvm, List.of(), true, true)).toList();
+        Stream.of(names)
+            .map(name -> new SoakTask(name, jvm, List.of(), true, true, false))
+            .toList();
     var history = new SoakHistory(directory.resolve("cache/history"));
-    var run = new SoakRun(history, "1.0.0", "commit", () -> now, this::simulate);
+    var run = new SoakRun(history, "1.0.0", "commit", () -> now, List.of(this::simulate));
     return run.run(run.oldestPassFirst(tasks), now.plusSeconds(seconds)).toString();
   }
 

@@ -1,14 +1,19 @@
 package dev.stator.testing.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Soak;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -25,6 +31,8 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 class WorkerProcessTest {
   @TempDir Path directory;
   private WorkerProcess worker;
+  private Instant now = Instant.EPOCH;
+  private boolean production;
 
   /** Runs only in the worker. */
   @EnabledIfSystemProperty(named = "sample", matches = "true")
@@ -51,6 +59,15 @@ class WorkerProcessTest {
     }
 
     @Test
+    void describesItsJvm() throws IOException {
+      var servers = System.getenv().getOrDefault("STATOR_JAVA_OPTS", "");
+      Files.writeString(
+          Path.of("quick"),
+          Boolean.getBoolean("quick") + " " + servers.startsWith("-Dquick.server"));
+      Files.writeString(Path.of("jvm"), Long.toString(ProcessHandle.current().pid()));
+    }
+
+    @Test
     void exits() {
       Runtime.getRuntime().halt(0);
     }
@@ -66,7 +83,13 @@ class WorkerProcessTest {
 
   @BeforeEach
   void start() {
-    worker = new WorkerProcess(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), directory);
+    var quickStart = new WorkerProcess.QuickStart("-Dfirst=1 -Dquick=true", "-Dquick.server");
+    worker =
+        new WorkerProcess(
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+            quickStart,
+            () -> now,
+            directory);
   }
 
   @AfterEach
@@ -96,6 +119,35 @@ class WorkerProcessTest {
         () -> ProcessHandle.of(pid).flatMap(child -> child.info().command()).isEmpty());
   }
 
+  @Test
+  void onlyAProductionJvmOmitsTheQuickStartOptions() throws Exception {
+    assertEquals("true true", describeJvm("quick"));
+    production = true;
+    assertEquals("false false", describeJvm("quick"));
+  }
+
+  @Test
+  void tasksShareAJvmUntilItIsOld() throws Exception {
+    String first = describeJvm("jvm");
+    assertEquals(first, describeJvm("jvm"));
+    now = now.plus(Duration.ofHours(1));
+    assertNotEquals(first, describeJvm("jvm"));
+  }
+
+  @Isolated
+  static class Marked {
+    static class Enclosed {}
+  }
+
+  static class Subclass extends Marked {}
+
+  @Test
+  void aMarkAlsoAppliesToSubclassesAndEnclosedClasses() {
+    assertTrue(SoakDiscovery.isMarked(Subclass.class, Isolated.class));
+    assertTrue(SoakDiscovery.isMarked(Marked.Enclosed.class, Isolated.class));
+    assertFalse(SoakDiscovery.isMarked(Sample.class, Isolated.class));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -115,11 +167,17 @@ class WorkerProcessTest {
     assertEquals(selected, SoakDiscovery.matches(only, source));
   }
 
+  private String describeJvm(String file) throws Exception {
+    assertEquals(SoakResult.PASSED, run("describesItsJvm"));
+    return Files.readString(directory.resolve(file));
+  }
+
   private SoakResult run(String... methods) throws Exception {
     var prefix = "[engine:junit-jupiter]/[class:" + Sample.class.getName() + "]/[method:";
     var ids = Stream.of(methods).map(method -> prefix + method + "()]").toList();
-    var jvm = new SoakTask.Jvm(directory, ".", List.of("-Dsample=true"));
+    var jvm = new SoakTask.Jvm(directory, ".", List.of("-Dsample=true"), production);
     return worker.run(
-        new SoakTask("task", jvm, ids, true, true), () -> Files.exists(directory.resolve("pid")));
+        new SoakTask("task", jvm, ids, true, true, false),
+        () -> Files.exists(directory.resolve("pid")));
   }
 }

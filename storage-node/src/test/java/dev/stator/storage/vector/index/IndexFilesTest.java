@@ -11,6 +11,7 @@ import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.VectorIndex;
 import dev.stator.testing.Await;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The layout of an index's files, and the end of long work on them when the index is closed. */
+@ProductionJvm
 class IndexFilesTest {
   private static final int DIMENSIONS = 1024;
   private static final VectorIndex DEFINITION =

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.placement.balance.policy.model.Action.Rule;
 import dev.stator.model.settings.BalancerSettings;
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An unbalanced cluster with noisy loads and failing jobs converges, and then nothing moves. */
+@ProductionJvm
 class PolicyConvergenceTest {
   private final long seed = Seeds.get();
 
