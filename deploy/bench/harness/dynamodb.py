@@ -8,6 +8,7 @@ from harness.load import Endpoint, Load, Request
 from harness.processes import poll
 
 BATCH_SIZE = 25
+FILL_CLIENTS = 6
 
 
 def attribute_value(value: object) -> dict[str, object]:
@@ -39,7 +40,7 @@ def put(table: str, values: Mapping[str, object]) -> Request:
 def fill(endpoint: Endpoint, table: str, count: int, values: Mapping[str, object]) -> float:
     """Writes `count` items, which is a multiple of BATCH_SIZE. Returns the seconds that this took."""
     batch = request("BatchWriteItem", '"UnprocessedItems":{}', 1, {"RequestItems": {table: [{"PutRequest": {"Item": item(values)}}] * BATCH_SIZE}})
-    with Load(endpoint, batch, clients=6, keys=count, attempts=50) as load:
+    with Load(endpoint, batch, clients=FILL_CLIENTS, keys=count, attempts=50) as load:
         return load.run_times(count // BATCH_SIZE).seconds
 
 

@@ -38,7 +38,10 @@ def add_options(parser: Parser) -> None:
 
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options)._replace(flags=(UNPACED,)), partial(rounds, options), options.rounds)
-    setup = f"Measured on {cluster(options)}, with {options.items:,} items of 1 KB and no warm-up. The object store is a directory, and backups are not paced."
+    setup = (
+        f"Measured on {cluster(options)}, with {options.items:,} items of 1 KB, no index, no other load and no warm-up. BatchWriteItem has {dynamodb.FILL_CLIENTS} clients, and the backup starts when they finish. "
+        "The object store is a directory on the servers' disk, and backups are not paced. A restore lasts until the table is `ACTIVE`."
+    )
     yield comparison_table("backup", f"{setup} {method.describe_rounds(options.rounds)}", measures)
 
 

@@ -58,15 +58,24 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
         for system in ("Stator", "etcd JSON"):
             method.warm_up([[row[system] for row in loads]], options.warmup)
         stator.require_leader(leader)
-        measures = {}
+        measures, jit_shares = {}, []
         for (title, _, _, figure), row in zip(ROWS, loads, strict=True):
             samples = method.compare_loads(title, {**row, "control": row["etcd shared gRPC"]}, options.rounds, options.seconds)
             measures[title] = method.by_system(samples, figure)
+            jit_shares.append(method.jit_share(samples["Stator"]))
         stator.require_leader(leader)
         if etcd.leader_port() not in peer.ports:
             raise BenchmarkError("etcd's leader changed during the measurement. Stop other work on the machine, and repeat it.")
-        setup = f"Stator and etcd {etcd.version} each run three open servers with one Raft group and {options.items:,} keys for each API. Clients address the leader."
-        conditions = f"{setup} With shared gRPC, all clients use one connection. {method.describe_rounds(options.rounds)}"
+        conditions = (
+            f"Stator and etcd {etcd.version} each run three servers without security, with {options.items:,} values of 100 bytes for each API. "
+            "Stator has one partition, as etcd has one Raft group, and clients address the leader. With shared gRPC, all clients use one connection. "
+            f"A turn lasts {options.seconds:g} s, and JIT compilation took up to {max(jit_shares):.0%} of Stator's CPU. "
+            f"{method.describe_rounds(options.rounds)} The control is a second turn of shared gRPC."
+        )
         yield comparison_table("etcd", conditions, measures)
         memory = {"Resident memory, MiB": {"Stator": [stator.resident_mib()], "etcd": [etcd.resident_mib()]}}
-        yield comparison_table("etcd-memory", "All three servers after those loads. etcd keeps every revision, so its memory grows with the length of the run.", memory)
+        conditions = (
+            f"The sum of all three servers after those loads, so shared pages count three times. Each Stator server has `--memory {options.memory}`. "
+            "etcd keeps every revision, and gets four turns in each round, so its memory grows with the length of the run."
+        )
+        yield comparison_table("etcd-memory", conditions, memory)

@@ -31,6 +31,7 @@ FAULTS = {"killed": signal.SIGKILL, "frozen": signal.SIGSTOP, "shut-down": signa
 PUT, GET = orders.WORKLOADS["put"], orders.WORKLOADS["get"]
 CLIENTS = 1000
 SHUTDOWN_SECONDS = 60
+FAILED = "requests that failed or were not sent"
 
 
 def add_options(parser: Parser) -> None:
@@ -44,8 +45,15 @@ def add_options(parser: Parser) -> None:
 
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), options.rounds)
-    load = f"The other two servers are offered {options.rate} puts and {options.rate} strong reads per second, for {options.seconds:g} s from the fault."
-    conditions = f"Measured on {cluster(options)}, and an election timeout of 1 s. {load} Clients make up to 10 attempts. {method.describe_rounds(options.rounds)}"
+    conditions = (
+        f"Measured on {cluster(options)}, and an election timeout of 1 s. The fault affects the server that leads the most partitions. "
+        f"Clients use only the other two servers, so they lose no connection. They offer {options.rate} puts and {options.rate} strong reads per second, "
+        f"for {options.seconds:g} s before the fault and as long after it, or until a shutdown has ended. "
+        f"A request's time includes up to 10 attempts. {method.describe_rounds(options.rounds)}"
+    )
+    for title, systems in measures.items():
+        if title.endswith(FAILED) and any(systems["Stator"]):
+            conditions += f" {title}, in all of Stator's rounds: {sum(systems['Stator']):,.0f}."
     yield comparison_table("failover", conditions, measures)
 
 
@@ -65,22 +73,27 @@ def fail_server(options: Options, stator: Stator, fault: str) -> method.Figures:
         gets.start(options.rate)
         time.sleep(options.seconds)
         before = max(puts.report().longest_ms, gets.report().longest_ms)
+        led = sum(stator.metric(server, "raft_serving").values())
+        for load in (puts, gets):
+            load.report()  # Discards the requests that competed with reading the metrics.
         progress(f"Sending {FAULTS[fault].name} to server {server}")
         process.send_signal(FAULTS[fault])
         time.sleep(options.seconds)
+        if fault != "frozen":
+            process.stop(FAULTS[fault], SHUTDOWN_SECONDS)  # The load continues, because a shutdown can transfer leaders for longer.
         put, get = puts.pause(), gets.pause()
     if not put.succeeded or not get.succeeded:
         raise BenchmarkError(f"no request succeeded while a server was {fault}")
     if fault == "frozen":
         process.send_signal(signal.SIGCONT)
     else:
-        process.stop(FAULTS[fault], SHUTDOWN_SECONDS)
         process.start()
     stator.await_ready()
     return {
+        "partitions that the server led": led,
         "slowest request before the fault, ms": before,
         "slowest put, ms": put.longest_ms,
         "slowest read, ms": get.longest_ms,
         "attempts that failed or were throttled": sum(each.faults + each.timeouts + each.throttled for each in (put, get)),
-        "requests that failed or were not sent": sum(each.failed + each.skipped for each in (put, get)),
+        FAILED: sum(each.failed + each.skipped for each in (put, get)),
     }

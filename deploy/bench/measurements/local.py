@@ -7,6 +7,7 @@ To compare only the start, which is quicker:
   compare local --start-only --rounds 20 --baseline DIR
 """
 
+import json
 import shutil
 import signal
 import socket
@@ -45,13 +46,16 @@ def add_options(parser: Parser) -> None:
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     flags = ["--in-memory"] if options.three_nodes else ["--single-node", "--in-memory"]
     commands: dict[str, list[object]] = {name: [build.launcher, "local", *flags, "--port"] for name, build in builds.items()}
+    setup = f"Stator runs as `stator local {' '.join(flags)}`, {'with' if builds['Stator'].has_aot_cache else 'without'} an AOT cache."
     if options.dynalite:
-        commands["dynalite"] = [require("node", "apt-get install nodejs npm"), "-e", SERVE_DYNALITE, install_dynalite()]
+        node, module = require("node", "apt-get install nodejs npm"), install_dynalite()
+        commands["dynalite"] = [node, "-e", SERVE_DYNALITE, module]
+        setup += f" dynalite {json.loads((module / 'package.json').read_text())['version']} runs in memory, without its delays for creating and deleting tables."
     commands["control"] = list(commands.values())[-1]
     progress(f"Starting each of {', '.join(commands)} {options.rounds} times")
     rounds = method.alternate({name: partial(measure_process, command, options) for name, command in commands.items()}, options.rounds)
-    load = "" if options.start_only else f" One client sends {options.puts:,} puts, then creates and deletes {options.tables} tables, without a warm-up."
-    conditions = f"Stator runs as `stator local {' '.join(flags)}`.{load} {method.describe_rounds(options.rounds)}"
+    load = "" if options.start_only else f" One client sends {options.puts:,} puts of 100 bytes, then creates and deletes {options.tables} tables, without a warm-up. A round reports the median time of each."
+    conditions = f"{setup}{load} {method.describe_rounds(options.rounds)}"
     yield comparison_table("local-start" if options.start_only else "local", conditions, method.by_measure(rounds))
 
 

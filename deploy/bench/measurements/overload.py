@@ -53,7 +53,12 @@ def add_options(parser: Parser) -> None:
 
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), 1 + options.rounds)
-    setup = f"Measured on {cluster(options)}. A burst offers {BURST_LOAD} times capacity for {options.seconds:g} s, on up to {options.connections:,} connections with up to {options.attempts} attempts."
+    setup = (
+        f"Measured on {cluster(options)}, with items of 1 KB. Capacity is the rate of a few clients for {options.seconds / 3:.1f} s before each burst. "
+        f"A burst offers {BURST_LOAD} times capacity for {options.seconds:g} s, but the generator sends less while {options.connections:,} operations are unfinished, or while it lacks CPU. "
+        f"\"Sent\" counts the operations that it started, and \"attempts\" includes their retries. An operation has up to {options.attempts} attempts, which time out after {TIMEOUT_SECONDS} s, "
+        f"and counts as goodput however long it took. Recovery is the time until the servers serve {BASE_LOAD:.0%} of capacity without throttling or errors."
+    )
     for name, bursts, text in (("overload-first", slice(1), "The first burst of each workload."), ("overload", slice(1, None), method.describe_rounds(options.rounds))):
         yield comparison_table(name, f"{setup} {text}", {title: {system: each[bursts] for system, each in systems.items()} for title, systems in measures.items()})
 
@@ -89,7 +94,9 @@ def burst(release: str, steady: Load, load: Load, seconds: float) -> method.Figu
     return {
         "capacity per second": capacity,
         "sent / capacity": during.started / during.seconds / capacity,
+        "attempts / capacity": (during.succeeded + during.throttled + during.timeouts + during.faults) / during.seconds / capacity,
         "goodput / capacity": during.per_second / capacity,
+        "p99 of the successful operations, ms": during.p99_ms,
         "recovery, s": recovery_seconds,
         "attempts throttled": during.throttled,
         "attempts timed out": during.timeouts,

@@ -6,6 +6,7 @@ join under load, and the balancer moves replicas to them with its default settin
 
 import time
 from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager
 
 from harness import method, orders
 from harness.builds import Build
@@ -24,7 +25,7 @@ from harness.results import Table, comparison_table
 from harness.stator import Stator
 
 PUT = orders.WORKLOADS["put"]
-CLIENTS = 540
+CLIENTS_PER_SERVER = 180
 
 
 def add_options(parser: Parser) -> None:
@@ -41,19 +42,30 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     with Stator(builds["Stator"], cluster(options)._replace(balancer=True)) as stator:
         orders.create_tables(stator, [PUT], options.items)
         before = server_costs(options, stator)
-        with Load(stator.endpoint(), PUT.request, CLIENTS, options.items) as load:
-            load.start(options.rate)
+        with offer_puts(options, stator) as loads:
             started = time.monotonic()
             stator.add_servers(options.servers - 3)
             finished = await_balancer(stator, options.quiet_seconds)
-            moving = load.pause()
+            moving = [load.pause() for load in loads]
         after = server_costs(options, stator)
+    failed, due = sum(each.failed + each.skipped for each in moving), sum(each.started + each.skipped for each in moving)
     conditions = (
-        f"One run, which starts with {cluster(options)}. Clients at all servers offer {options.rate} puts of 1 KB per second. "
-        f"The balancer's last job ended {finished - started:.0f} s after the new servers were started. Meanwhile {moving.failed:,} of {moving.started:,} puts failed, "
-        f"and the slowest took {moving.longest_ms:,.0f} ms. CPU leaves out JIT compilation."
+        f"One run, which starts with {cluster(options)} and {options.items:,} items of 1 KB. All servers share one machine, so the table shows each server's work, and not more throughput. "
+        f"Clients offer {options.rate} puts per second in total, in equal parts to all servers. CPU is the mean of {options.seconds:g} s, without JIT compilation. "
+        f"The balancer's last job ended {finished - started:.0f} s after the new servers were started. Until {options.quiet_seconds:g} s after that, clients used the first three servers: "
+        f"{failed:,} of {due:,} puts failed after 10 attempts or were not sent, and the slowest took {max(each.longest_ms for each in moving):,.0f} ms."
     )
     yield comparison_table("scale-out", conditions, method.by_measure({f"{options.servers} servers": [after], "3 servers": [before]}))
+
+
+@contextmanager
+def offer_puts(options: Options, stator: Stator) -> Iterator[list[Load]]:
+    """Starts a generator for each server. A single one would send a light load over a few connections, and so to only some of the servers."""
+    with ExitStack() as stack:
+        loads = [stack.enter_context(Load(stator.endpoint([server]), PUT.request, CLIENTS_PER_SERVER, options.items)) for server in range(len(stator.ports))]
+        for load in loads:
+            load.start(options.rate / len(loads))
+        yield loads
 
 
 def await_balancer(stator: Stator, quiet_seconds: float) -> float:
@@ -81,16 +93,15 @@ def server_costs(options: Options, stator: Stator) -> method.Figures:
 
     with PUT.load(stator, options.items) as load:
         method.warm_up([[load]], options.warmup)
-    with Load(stator.endpoint(), PUT.request, CLIENTS, options.items) as load:
-        load.start(options.rate)
+    with offer_puts(options, stator) as loads:
         loaded = cores()
-        sample = load.pause()
-    method.require_success([sample], f"puts on {len(loaded)} servers")
+        samples = [each.pause() for each in loads]
+    method.require_success(samples, f"puts on {len(loaded)} servers")
     time.sleep(options.seconds / 10)
     idle = cores()
     above_idle = [a - b for a, b in zip(loaded, idle, strict=True)]
     return {
-        "Puts served per second": sample.per_second,
+        "Puts served per second": sum(each.per_second for each in samples),
         "Most replicas on a server": max(replica_counts(stator)),
         "Busiest server, cores above idle": max(above_idle),
         "All servers, cores above idle": sum(above_idle),

@@ -17,6 +17,7 @@ from harness.results import Table, comparison_table
 from harness.stator import Configuration, Stator
 
 PUT = orders.WORKLOADS["put"]
+SLOWEST = "Slowest put during it, ms"
 
 
 def add_options(parser: Parser) -> None:
@@ -28,8 +29,13 @@ def add_options(parser: Parser) -> None:
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     configuration = Configuration(3, 1, options.secure, options.memory)
     measures = method.repeat_scenario(builds, configuration, partial(rounds, options), options.rounds)
-    load = f"{PUT.clients} clients overwrite {options.items:,} items of 1 KB as fast as they can. The command that requests the split shares the cores."
-    yield comparison_table("split", f"Measured on {configuration}. {load} {method.describe_rounds(options.rounds)}", measures)
+    conditions = (
+        f"Measured on {configuration}. {PUT.clients} clients overwrite {options.items:,} items of 1 KB as fast as they can. "
+        "`stator cluster split` requests the split, so the balancer's delay is not included, and both halves stay on the same servers. "
+        f"The period before the split lasts {options.seconds:g} s. The period during it lasts from the start of that command, which shares the cores, until {options.seconds:g} s after its end. "
+        f"{method.describe_rounds(options.rounds)} Stator's slowest put during any split took {max(measures[SLOWEST]['Stator']):,.0f} ms, and no put failed."
+    )
+    yield comparison_table("split", conditions, measures)
 
 
 def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, None]:
@@ -53,7 +59,7 @@ def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, 
             yield {
                 "Puts per second before the split": before.per_second,
                 "Slowest put before it, ms": before.longest_ms,
-                "Slowest put during it, ms": during.longest_ms,
+                SLOWEST: during.longest_ms,
                 "Pause of the new partition, as its server logs it, ms": max(map(int, pauses)),
                 "Attempts throttled": during.throttled,
             }

@@ -2,7 +2,7 @@
 
 Stator runs three open servers with one partition, and clients address all three. PostgreSQL is one server with pgvector's
 default HNSW index, and gets the lowest ef_search that reaches Stator's recall. Both receive each vector as text.
-Takes about 15 minutes. Needs numpy, and for --pgvector initdb on PATH.
+Takes about 15 minutes. Needs numpy, and for --pgvector the initdb of a PostgreSQL with pgvector on PATH.
 """
 
 import importlib.util
@@ -49,9 +49,11 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     exact = data.exact()
     searches = [{"TableName": TABLE, "IndexName": INDEX, "TopK": TOP_K, "SearchVector": [{"N": str(each)} for each in numbers(query)]} for query in data.queries]
     configuration = Configuration(3, 1, False, options.memory)
-    setup = f"Measured on {configuration}, with {options.items:,} vectors of {options.dimensions} dimensions, and {CLIENTS} clients at all servers."
+    setup = f"Measured on {configuration}, with {options.items:,} synthetic vectors of {options.dimensions} dimensions, and no concurrent writes. A search returns {TOP_K} keys, and has no filter."
     with ExitStack() as stack:
         postgres = stack.enter_context(Postgres()) if options.pgvector else None
+        if postgres:
+            postgres.sql("CREATE EXTENSION vector")  # Fails before Stator is loaded if pgvector is missing.
         stator = stack.enter_context(Stator(builds["Stator"], configuration))
         create_table(stator, options.dimensions)
         write(stator, data, range(data.items))
@@ -65,7 +67,9 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
         method.warm_up([[loads["Stator"]]], options.warmup)
         samples = method.compare_loads("searches", {**loads, "control": list(loads.values())[-1]}, options.rounds, options.seconds)
         speed = {"Searches per second": method.by_system(samples, "per_second"), "p50, ms": method.by_system(samples, "p50_ms")}
-        yield comparison_table("vectors", f"{setup} {method.describe_rounds(options.rounds)}", speed)
+        reached_by = " and ".join(f"{each:.3f} for {system}" for system, (each,) in recalls.items())
+        load = f"{CLIENTS} clients repeat {len(searches)} queries in turns of {options.seconds:g} s, at all servers. Recall is {reached_by}."
+        yield comparison_table("vectors", f"{setup} {load} {method.describe_rounds(options.rounds)}", speed)
         write(stator, data, data.add_edge_cases())
         changed = f"After a fifth of the items get zeros, duplicates, near-duplicates or other lengths, Stator's recall is {recall(search(stator, searches), data.exact()):.3f}."
         yield comparison_table("vector-recall", f"{setup} {changed}", {f"Recall@{TOP_K} of {len(exact)} queries": recalls})
@@ -77,7 +81,7 @@ def create_table(stator: Stator, dimensions: int) -> None:
 
 
 def write(stator: Stator, data: "Dataset", keys: Sequence[int]) -> None:
-    """Returns once the servers are idle, so that the index is built."""
+    """Returns once the index is built and the servers are idle."""
 
     def write_batch(first: int) -> None:
         items = (dynamodb.item({"k": str(key), "v": numbers(data.vectors[key])}) for key in keys[first : first + dynamodb.BATCH_SIZE])
@@ -97,7 +101,7 @@ def write(stator: Stator, data: "Dataset", keys: Sequence[int]) -> None:
     for _ in stator.poll("the servers did not become idle", INDEX_TIMEOUT_SECONDS):
         before = stator.cpu()
         time.sleep(2)
-        if stator.cpu().since(before).without_jit / 2 < IDLE_CORES:
+        if stator.cpu().since(before).without_jit / 2 < IDLE_CORES and not any(map(stator.total, ("vector_queued_items", "vector_graph_builds"))):
             return
 
 
@@ -112,7 +116,6 @@ def prepare_pgvector(postgres: Postgres, data: "Dataset", exact: Sequence[set[in
     with rows.open("w") as file:
         file.writelines(f"{key}\t{numbers(vector)}\n" for key, vector in enumerate(data.vectors))
     (version,) = postgres.sql(f"""
-        CREATE EXTENSION vector;
         CREATE TABLE items (k integer PRIMARY KEY, v vector({data.dimensions}) STORAGE PLAIN);
         \\copy items FROM '{rows}'
         CREATE INDEX ON items USING hnsw (v vector_cosine_ops);
