@@ -2,6 +2,7 @@ package dev.stator.replication;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -72,6 +73,27 @@ class RatisReplicationTest {
               }
             }
           });
+    }
+  }
+
+  @Test
+  void aLeaderServesAgainAfterItCouldNotStampALeaseRelease() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 2, false).startWithStableLeader()) {
+      cluster.put("before");
+      var leader = cluster.log("n1");
+      cluster.await("n1 has a lease", () -> leader.servingTerm() > 0);
+      cluster
+          .state("n1")
+          .beforeStamp(() -> {
+            throw new IllegalStateException("disputed");
+          });
+      assertFalse(Futures.get(leader.transferLeadership(ANY_TERM, "n2")));
+      cluster.state("n1").beforeStamp(() -> {});
+
+      cluster.put("after");
+
+      var read = leader.read(cluster.state("n1")::entries);
+      assertEquals(new Reading.Value<>(List.of("before", "after")), Futures.get(read));
     }
   }
 

@@ -162,6 +162,9 @@ public final class Replica<R> {
       stamp = state.stamp();
     } catch (RuntimeException refusal) {
       commit.unsent();
+      synchronized (rule) {
+        rule.releaseRefused(batch.releaseTerm);
+      }
       batch.notLeader(null);
       reads.failed();
       return;

@@ -161,11 +161,16 @@ public final class DivisionBridge {
       if (server.isSteppingDown()) {
         throw new IOException("another transfer is under way");
       }
-      var reply = server.transferLeadershipAsync(request);
-      if (reply.isDone()) {
-        server.getTransferLeadership().complete(TransferLeadership.Result.DIFFERENT_LEADER);
+      boolean underWay = false;
+      try {
+        var reply = server.transferLeadershipAsync(request);
+        underWay = !reply.isDone();
+        return reply;
+      } finally {
+        if (!underWay) {
+          server.getTransferLeadership().complete(TransferLeadership.Result.DIFFERENT_LEADER);
+        }
       }
-      return reply;
     }
   }
 
