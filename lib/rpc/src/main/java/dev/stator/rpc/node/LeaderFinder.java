@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderFinder {
   private final LongFunction<@Nullable String> reported;
   private final Map<Long, String> last = new ConcurrentHashMap<>();
+  private final MergedPartitionPruner pruner = new MergedPartitionPruner(last);
 
   /** Sends one storage call to one node. */
   public interface Attempt {
@@ -58,7 +59,7 @@ public final class LeaderFinder {
       reply = call.apply(node);
       switch (resultOf.apply(reply)) {
         case OrderResult.Done(), OrderResult.Working _ -> {
-          last.put(id, node.nodeId());
+          remember(image, id, node);
           return reply;
         }
         case OrderResult.Refused _, OrderResult.Impossible _ -> {
@@ -96,12 +97,17 @@ public final class LeaderFinder {
         search.hint(leader);
       } else if (!(reply instanceof StorageReply.NoPartition)) {
         if (endsSearch.test(reply)) {
-          last.put(id, node.nodeId());
+          remember(image, id, node);
           return reply;
         }
         failure = reply;
       }
     }
     return failure;
+  }
+
+  private void remember(ClusterImage image, long partitionId, NodeRecord leader) {
+    pruner.pruneIfLarge(id -> image.partition(id) != null);
+    last.put(partitionId, leader.nodeId());
   }
 }

@@ -37,14 +37,7 @@ class LeaderFinderTest {
 
   /** A node without a reply in {@code replies} is a follower that knows no leader. */
   private StorageReply send(Map<String, StorageReply> replies) throws InterruptedException {
-    return finder.send(
-        image(),
-        PARTITION,
-        node -> {
-          asked.add(node.nodeId());
-          return replies.getOrDefault(node.nodeId(), new StorageReply.NotLeader(null));
-        },
-        SUCCESS::equals);
+    return finder.send(image(), PARTITION, node -> reply(replies, node), SUCCESS::equals);
   }
 
   @Test
@@ -53,6 +46,30 @@ class LeaderFinderTest {
     assertEquals(SUCCESS, send(replies));
     assertEquals(SUCCESS, send(replies));
     assertEquals(List.of("n1", "n4", "n4"), asked);
+  }
+
+  @Test
+  void forgetsTheLeadersOfMergedPartitionsOnly() throws Exception {
+    var replies = Map.of("n3", SUCCESS);
+    send(replies);
+    for (long id = 2; id < 100; id++) {
+      finder.send(image(), partition(id), node -> reply(replies, node), SUCCESS::equals);
+    }
+    asked.clear();
+
+    send(replies);
+    finder.send(image(), partition(2), node -> reply(replies, node), SUCCESS::equals);
+
+    assertEquals(List.of("n3", "n1", "n2", "n3"), asked);
+  }
+
+  private static PartitionRecord partition(long id) {
+    return new PartitionRecord(id, Bytes.EMPTY, null, 1, PARTITION.replicas(), "n1", true);
+  }
+
+  private StorageReply reply(Map<String, StorageReply> replies, NodeRecord node) {
+    asked.add(node.nodeId());
+    return replies.getOrDefault(node.nodeId(), new StorageReply.NotLeader(null));
   }
 
   @Test

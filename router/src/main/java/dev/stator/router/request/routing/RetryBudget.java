@@ -3,10 +3,12 @@ package dev.stator.router.request.routing;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.router.request.routing.exchange.RetryTokens;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.rpc.node.MergedPartitionPruner;
 import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * Limits the calls that all requests of a router repeat. Thread-safe.
@@ -26,6 +28,8 @@ final class RetryBudget {
   private final Scheduler scheduler;
   private final long roundNanos;
   private final Map<Long, Rounds> byPartition = new ConcurrentHashMap<>();
+  private final MergedPartitionPruner pruner = new MergedPartitionPruner(byPartition);
+  private final LongPredicate exists;
 
   /** The rounds over the replicas of one partition. */
   final class Rounds {
@@ -52,13 +56,17 @@ final class RetryBudget {
     }
   }
 
-  RetryBudget(RoutingLimits limits, Scheduler scheduler) {
+  /**
+   * @param exists whether the cluster map has the partition with an ID
+   */
+  RetryBudget(RoutingLimits limits, Scheduler scheduler, LongPredicate exists) {
     this.scheduler = scheduler;
-
+    this.exists = exists;
     this.roundNanos = TimeUnit.MILLISECONDS.toNanos(4 * limits.firstPauseMillis());
   }
 
   Rounds rounds(PartitionRecord partition) {
+    pruner.pruneIfLarge(exists);
     return byPartition.computeIfAbsent(partition.partitionId(), _ -> new Rounds());
   }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +116,12 @@ public final class StorageClient implements AutoCloseable {
     this.limits = limits;
     this.eventualReadsFromLeader = eventualReadsFromLeader;
     this.readsFromLeaders = eventualReadsFromLeader;
-    this.leaders = new LeaderCache(scheduler, id -> map.get().partition(id) != null);
+    LongPredicate exists = id -> map.get().partition(id) != null;
+    this.leaders = new LeaderCache(scheduler, exists);
     this.itemReplicas = ReplicaSelector.forItems(map, exchanges, scheduler);
     this.searchReplicas = ReplicaSelector.forSearches(map, exchanges, scheduler);
     this.clocks = new PartitionClocks(scheduler::currentTimeMillis, scheduler::nanoTime);
-    this.budget = new RetryBudget(limits, scheduler);
+    this.budget = new RetryBudget(limits, scheduler, exists);
     this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS, scheduler);
     this.pendingGsiWrites = new PendingGsiWrites(scheduler);
     this.localPagesFromNanos = new AtomicLong(scheduler.nanoTime());

@@ -1,10 +1,14 @@
 package dev.stator.router.request.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.coordination.transaction.Request;
+import dev.stator.model.Bytes;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.transaction.TransactionId;
@@ -27,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +58,23 @@ class RetryBudgetTest extends StorageClientFixture {
       write();
     }
     assertEquals(LIMITS.overloadedAttemptsMax(), attemptsOfAThrottledWrite());
+  }
+
+  @Test
+  void theRoundsOfMergedPartitionsAreForgotten() {
+    client = client(limits(1, NEVER, NEVER));
+    var existing = ScriptedNodes.onePartition().partitionOf(KEY);
+    LongFunction<RetryBudget.Rounds> merged =
+        id ->
+            client.budget.rounds(
+                new PartitionRecord(id, Bytes.EMPTY, null, 1, existing.replicas(), "n1", true));
+    var kept = client.budget.rounds(existing);
+    var first = merged.apply(100);
+
+    LongStream.range(101, 200).forEach(merged::apply);
+
+    assertSame(kept, client.budget.rounds(existing));
+    assertNotSame(first, merged.apply(100));
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.stator.model.heat.IndexThrottle;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.map.PartitionLocationCache;
 import dev.stator.rpc.node.LeaderSearch;
+import dev.stator.rpc.node.MergedPartitionPruner;
 import dev.stator.rpc.node.NodeClient.IndexCommand;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class GsiLeaderTransport implements GsiTransport {
   private final BiFunction<String, IndexCommand, Shipment> remote;
   private final BiConsumer<Long, IndexThrottle> onThrottle;
   private final Map<Long, String> leaders = new ConcurrentHashMap<>();
+  private final MergedPartitionPruner pruner = new MergedPartitionPruner(leaders);
 
   /**
    * @param local proposes to a replica on this node
@@ -60,6 +62,7 @@ final class GsiLeaderTransport implements GsiTransport {
       reply.throttles().forEach(throttle -> onThrottle.accept(target.partitionId(), throttle));
       last = reply.order();
       if (last instanceof OrderResult.Done || last instanceof OrderResult.Refused) {
+        pruner.pruneIfLarge(id -> locations.image().partition(id) != null);
         leaders.put(target.partitionId(), next);
         return last;
       }

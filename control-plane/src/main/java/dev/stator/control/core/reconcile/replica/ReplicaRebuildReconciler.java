@@ -361,7 +361,9 @@ public final class ReplicaRebuildReconciler implements Reconciler {
       return false;
     }
     synchronized (this) {
-      removedAtNanos.put(new Replica(id, node.nodeId()), nanoTime.getAsLong());
+      long now = nanoTime.getAsLong();
+      removedAtNanos.values().removeIf(at -> now - at >= COOLDOWN.toNanos());
+      removedAtNanos.put(new Replica(id, node.nodeId()), now);
     }
     return true;
   }

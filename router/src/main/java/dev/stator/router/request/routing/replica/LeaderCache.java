@@ -1,6 +1,7 @@
 package dev.stator.router.request.routing.replica;
 
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.rpc.node.MergedPartitionPruner;
 import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** The last known leader of each partition. It is only a hint. Thread-safe. */
 public final class LeaderCache {
   private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final int PRUNE_SIZE_MIN = 16;
 
   private final Scheduler scheduler;
   private final LongPredicate exists;
   private final Map<Long, Leader> leaders = new ConcurrentHashMap<>();
-  private volatile int pruneSize = PRUNE_SIZE_MIN;
+  private final MergedPartitionPruner pruner = new MergedPartitionPruner(leaders);
 
   /**
    * The node to try first.
@@ -78,7 +78,7 @@ public final class LeaderCache {
   public void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
     if (known == null) {
-      pruneIfLarge();
+      pruner.pruneIfLarge(exists);
     }
     long nowNanos = scheduler.nanoTime();
     if (known == null
@@ -105,14 +105,6 @@ public final class LeaderCache {
                 ? new Leader(next, known.answered, false, known.confirmedNanos)
                 : known;
           });
-    }
-  }
-
-  /** Forgets merged partitions whenever the cache has doubled. */
-  private void pruneIfLarge() {
-    if (leaders.size() >= pruneSize) {
-      leaders.keySet().removeIf(id -> !exists.test(id));
-      pruneSize = Math.max(PRUNE_SIZE_MIN, 2 * leaders.size());
     }
   }
 
