@@ -104,7 +104,14 @@ final class SoakRun {
     var start = clock.instant();
     var _ =
         running.submit(() -> {
-          var result = runner.run(task, () -> !clock.instant().isBefore(deadline));
+          SoakResult result;
+          try {
+            result = runner.run(task, () -> !clock.instant().isBefore(deadline));
+          } catch (IOException e) {
+            System.out.println("Cannot run " + task.name() + ": " + e);
+            runner.stopProcesses();
+            result = SoakResult.FAILED;
+          }
           return new Ended(task, runner, result, start, clock.instant());
         });
   }

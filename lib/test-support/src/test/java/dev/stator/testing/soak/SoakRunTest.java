@@ -2,6 +2,7 @@ package dev.stator.testing.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,6 +41,11 @@ class SoakRunTest {
   }
 
   @Test
+  void theRunContinuesAfterATaskThatCannotStart() throws Exception {
+    assertEquals("{x10=FAILED, b10=PASSED}", run(100, "x10", "b10"));
+  }
+
+  @Test
   void aHistoryWithoutResultsStillOrdersTheRun() throws Exception {
     var file = Files.createDirectory(directory.resolve("cache")).resolve("history");
     Files.writeString(file, "a10\t1970-01-01T00:01:00Z\tcommit\t10\n");
@@ -57,7 +63,10 @@ class SoakRunTest {
     return run.run(run.oldestPassFirst(tasks), now.plusSeconds(seconds)).toString();
   }
 
-  private SoakResult simulate(SoakTask task, BooleanSupplier timeIsUp) {
+  private SoakResult simulate(SoakTask task, BooleanSupplier timeIsUp) throws IOException {
+    if (task.name().startsWith("x")) {
+      throw new IOException("Broken pipe");
+    }
     for (int left = Integer.parseInt(task.name().substring(1)); left > 0; left--) {
       if (timeIsUp.getAsBoolean()) {
         return SoakResult.INTERRUPTED;
