@@ -14,8 +14,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
@@ -64,9 +65,13 @@ record AgingClient(RawClient raw, AwsCredentials credentials, InstantSource cloc
         raw.request("", form.toString())
             .without("X-Amz-Target")
             .with("Content-Type", "application/x-www-form-urlencoded");
-    var answer = send(action, parts[0], request);
-    assertTrue(answer.status() == 200, () -> action + ": " + answer.text());
-    return answer.text();
+    var answers = send(action, parts[0], request);
+    String text = answers.getLast().text();
+    // IAM does not recognize a retry, and an earlier attempt may have been applied.
+    boolean applied =
+        answers.size() > 1 && text.matches("(?s).*(EntityAlreadyExists|NoSuchEntity).*");
+    assertTrue(answers.getLast().status() == 200 || applied, action + ": " + text);
+    return text;
   }
 
   private DynamoReply sendJson(String service, String target, String jsonVersion, String body) {
@@ -74,22 +79,23 @@ record AgingClient(RawClient raw, AwsCredentials credentials, InstantSource cloc
         raw.request(target, body.replace('`', '"'))
             .with("Content-Type", "application/x-amz-json-" + jsonVersion)
             .with("X-Amz-Target", target);
-    var answer = send(target, service, request);
+    var answer = send(target, service, request).getLast();
     return new DynamoReply(answer.status(), answer.text());
   }
 
-  private RawAnswer send(String description, String service, RawRequest request) {
+  /** Returns the answer to each attempt. */
+  private List<RawAnswer> send(String description, String service, RawRequest request) {
     var signer = new RawSigner(raw.endpoint(), raw.region(), () -> credentials);
     var identified = request.with("amz-sdk-invocation-id", UUID.randomUUID().toString());
-    var last = new AtomicReference<RawAnswer>();
+    var answers = new ArrayList<RawAnswer>();
     Await.until(
         description + " is answered",
         () -> {
           var answer = raw.send(signer.sign(identified, service, clock.withZone(ZoneOffset.UTC)));
-          last.set(answer);
+          answers.add(answer);
           return answer.status() == 200
               || ErrorKind.of(answer.status(), answer.text()) != ErrorKind.RETRYABLE;
         });
-    return last.get();
+    return answers;
   }
 }

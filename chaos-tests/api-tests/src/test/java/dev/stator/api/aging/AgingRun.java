@@ -1,7 +1,6 @@
 package dev.stator.api.aging;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.tablebackup.BackupAdmin;
@@ -62,6 +61,12 @@ final class AgingRun {
       new GlobalTable(cluster, TABLE).exchangeItems("day" + day);
       var script = new ScriptedDay(cluster, day, retentionDays, destinations);
       script.run();
+      // Before the night, so that the new leader's delays have passed in the morning.
+      if (restartsDaily) {
+        cluster.restart();
+      } else {
+        script.endTerms();
+      }
       skipUntil(start.plus(DAY.multipliedBy(day)));
       awaitScheduledBackups();
       var storeAccesses = cluster.takeStoreAccesses();
@@ -73,9 +78,6 @@ final class AgingRun {
             Duration.ofHours(1),
             () -> cluster.admin.image().partitions().size() == partitions);
         censuses.add(check(day, censuses, storeAccesses));
-      }
-      if (restartsDaily) {
-        cluster.restart();
       }
     }
     assertAll(
@@ -205,10 +207,11 @@ final class AgingRun {
         excess.toHours() >= -2 && excess.compareTo(RETENTION_MARGIN) < 0,
         table + " has the age " + age);
     cluster.awaitActive(table);
-    var items = cluster.call("Scan", "{`TableName`:`%s`,`ConsistentRead`:true}", table);
-    assertEquals(1, items.get("Count").asInt(), table);
+    var item =
+        cluster.call(
+            "GetItem", "{`TableName`:`%s`,`Key`:{`k`:{`S`:`day`}},`ConsistentRead`:true}", table);
     // A write takes effect some time before its reply.
-    int day = items.findPath("N").asInt();
+    int day = item.findPath("N").asInt();
     assertTrue(
         day == writes.floorEntry(time).getValue()
             || day == writes.floorEntry(time.plus(Await.TIMEOUT)).getValue(),

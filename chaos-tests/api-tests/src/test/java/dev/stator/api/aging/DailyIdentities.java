@@ -1,7 +1,6 @@
 package dev.stator.api.aging;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import java.util.List;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -64,8 +63,9 @@ record DailyIdentities(AgingClient administrator, String name) {
   }
 
   void delete() {
-    String keyId = field(administrator.query("iam:ListAccessKeys", user()), "AccessKeyId");
-    administrator.query("iam:DeleteAccessKey", user(), "AccessKeyId=" + keyId);
+    for (String id : fields(administrator.query("iam:ListAccessKeys", user()), "AccessKeyId")) {
+      administrator.query("iam:DeleteAccessKey", user(), "AccessKeyId=" + id);
+    }
     administrator.query("iam:DetachRolePolicy", role(), policy());
     administrator.query("iam:DeleteRole", role());
     administrator.query("iam:DetachGroupPolicy", group(), policy());
@@ -80,8 +80,11 @@ record DailyIdentities(AgingClient administrator, String name) {
   }
 
   private static String field(String xml, String element) {
+    return fields(xml, element).getFirst();
+  }
+
+  private static List<String> fields(String xml, String element) {
     var matcher = Pattern.compile("<" + element + ">([^<]*)<").matcher(xml);
-    assertTrue(matcher.find(), element + " is missing");
-    return matcher.group(1);
+    return matcher.results().map(result -> result.group(1)).toList();
   }
 }

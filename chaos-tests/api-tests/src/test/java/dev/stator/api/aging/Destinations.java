@@ -1,7 +1,6 @@
 package dev.stator.api.aging;
 
 import dev.stator.api.kinesis.Kinesalite;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Receives the changes of the tables: in files from a trigger, and in a Kinesis stream. */
@@ -37,6 +36,7 @@ final class Destinations {
   }
 
   boolean haveChangesOf(String table) {
-    return Files.exists(triggerFiles.resolve(table)) && kinesis.hasChange(STREAM, table);
+    var files = triggerFiles.resolve(table).toFile().listFiles(file -> file.length() > 0);
+    return files != null && files.length > 0 && kinesis.hasChange(STREAM, table);
   }
 }

@@ -17,11 +17,11 @@ record GlobalTable(AgingCluster cluster, String name) {
 
   private void replicate(AgingClient from, AgingClient to, String key) {
     String item = "{`k`:{`S`:`%s`}}".formatted(key);
-    String byKey = "{`TableName`:`%s`,`Key`:%s}".formatted(name, item);
+    String get = "{`TableName`:`%s`,`Key`:%s,`ConsistentRead`:true}".formatted(name, item);
     from.call("PutItem", "{`TableName`:`%s`,`Item`:%s}", name, item);
-    cluster.await(key + " is replicated", () -> to.call("GetItem", "%s", byKey).has("Item"));
-    to.call("DeleteItem", "%s", byKey);
-    cluster.await(key + " is deleted", () -> !from.call("GetItem", "%s", byKey).has("Item"));
+    cluster.await(key + " is replicated", () -> to.call("GetItem", "%s", get).has("Item"));
+    to.call("DeleteItem", "{`TableName`:`%s`,`Key`:%s}", name, item);
+    cluster.await(key + " is deleted", () -> !from.call("GetItem", "%s", get).has("Item"));
   }
 
   void removeReplica() {

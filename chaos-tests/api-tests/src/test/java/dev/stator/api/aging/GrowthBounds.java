@@ -56,6 +56,13 @@ final class GrowthBounds {
     limited("instances router\\..*\\.(Probes\\$Sent|Timestamp)"); // Probes
     limited("instances router\\.request\\.partiql\\.syntax\\..*"); // StatementParser
     limited("instances router\\..*\\.CacheConfiguration\\$TableTag"); // CacheConfiguration
+    limited("instances router\\.security\\.policy\\..*"); // ResourcePolicies
+    limited("instances router\\.security\\.auth\\.SigningKey"); // SignatureVerifier
+    limited("instances router\\.security\\.audit\\.AuditedTables.*");
+    limited("instances runtime\\..*\\.PendingHandshakes.*"); // by its timeout
+    limited("instances router\\..*\\.ResourcePolicies\\$Parsed");
+    limited("instances storage\\.stream\\.RecordAges.*");
+    limited("bytes of files /audit/.*"); // the setting audit-log-size
     limited("instances storage\\..*\\.Stored(GsiSource|Child|Count)"); // GsiSources, SplitApplier
 
     // These depend on timing: elections, retries, compactions and idle pools.

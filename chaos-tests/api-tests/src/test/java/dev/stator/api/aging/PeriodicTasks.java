@@ -1,9 +1,8 @@
 package dev.stator.api.aging;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import dev.stator.model.cluster.JobSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,18 +10,36 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
-import java.util.stream.Stream;
 
 /**
- * Notices that periodic tasks have run. Every background loop of the server must be on time. Work
- * that a loop does only on some days is listed here, unless it deletes things, which a {@link
- * Census} shows.
+ * Notices that periodic tasks have run. Every {@code BackgroundLoop} of the server must be on time.
+ * Other work is listed here, unless it deletes things, which a {@link Census} shows.
  */
 final class PeriodicTasks {
   private static final String OVERDUE = "stator_background_task_overdue_seconds";
 
   /** Shorter than a night, and longer than the skips of one wait. */
   private static final Duration OVERDUE_MAX = Duration.ofHours(12);
+
+  /** The loops that clean up, check or renew something. One that does not run has no series. */
+  private static final List<String> REQUIRED_LOOPS =
+      List.of(
+          "balancer",
+          "certificate-renewal",
+          "feed-limiter",
+          "keys",
+          "ledger-expiry",
+          "receipt-sweeper",
+          "reconcile",
+          "reencryption",
+          "scrub-files",
+          "snapshot-sweeper",
+          "space-reclaimer",
+          "stream-reclaimer",
+          "stream-sweeper",
+          "transaction-recovery",
+          "ttl-sweeper",
+          "vector-maintenance");
 
   private final AgingCluster cluster;
 
@@ -55,13 +72,19 @@ final class PeriodicTasks {
 
   /** Describes the tasks that have not run since the last {@link #reset}. */
   List<String> notRun() {
+    var tasks = new ArrayList<>(progress.keySet());
+    tasks.removeAll(ran);
     var loops = series.stream().filter(line -> line.startsWith(OVERDUE)).toList();
-    assertFalse(loops.isEmpty(), OVERDUE + " is missing");
-    return Stream.concat(
-            progress.keySet().stream().filter(task -> !ran.contains(task)),
-            loops.stream().filter(line -> AgingCluster.value(line) > OVERDUE_MAX.toSeconds()))
-        .map(task -> task + " has not run")
-        .toList();
+    loops.stream()
+        .filter(line -> AgingCluster.value(line) > OVERDUE_MAX.toSeconds())
+        .forEach(tasks::add);
+    REQUIRED_LOOPS.stream()
+        .filter(name -> loops.stream().noneMatch(line -> line.contains('"' + name + '"')))
+        .forEach(tasks::add);
+    if (total("stator_control_plane_data_keys_retired") > 0) {
+      tasks.add("the destruction of rotated keys");
+    }
+    return tasks.stream().map(task -> task + " has not run").toList();
   }
 
   void reset() {

@@ -94,7 +94,6 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Destinati
     changeKeys();
     runDataJobs();
     changeLeader();
-    endTerms();
   }
 
   static void enableTtlAndPitr(AgingCluster cluster, String table, int recoveryDays) {
@@ -218,6 +217,10 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Destinati
     awaitJob("Export", export, "COMPLETED");
     cluster.awaitActive(restored());
     cluster.awaitActive(imported());
+    String search = "{`TableName`:`%s`,`IndexName`:`near`,`TopK`:1,`SearchVector`:[{`N`:`1`}]}";
+    cluster.await(
+        "the vector index has the item",
+        () -> cluster.call("SearchVectors", search, imported()).path("SearchResults").size() == 1);
     callWhenUnused("DeleteBackup", "{`BackupArn`:`%s`}".formatted(backupArn));
     deleteTable(restored());
     deleteTable(imported());
@@ -259,7 +262,7 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Destinati
   }
 
   /** The control plane has one member, which steps down and is elected again. */
-  private void endTerms() {
+  void endTerms() {
     double term = controlPlaneTerm();
     cluster.clock.pause();
     cluster.await("the control plane has a new term", () -> controlPlaneTerm() > term);
@@ -289,7 +292,8 @@ record ScriptedDay(AgingCluster cluster, int number, int recoveryDays, Destinati
         operation + " is accepted",
         () -> {
           var reply = cluster.east.attempt(operation, request);
-          return !reply.errorCode().endsWith("InUseException") && reply.require(operation).ok();
+          return reply.errorCode().endsWith("NotFoundException") // after a retry
+              || (!reply.errorCode().endsWith("InUseException") && reply.require(operation).ok());
         });
   }
 }

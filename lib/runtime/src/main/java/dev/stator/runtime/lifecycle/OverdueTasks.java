@@ -57,7 +57,7 @@ public final class OverdueTasks extends Collector {
     var family =
         new GaugeMetricFamily(
             "stator_background_task_overdue_seconds",
-            "Time since a run of a background task was due, until it succeeds",
+            "Time since a run of a background task was due, until that run ends",
             List.of("task"));
     overdueNanos.forEach(
         (task, nanos) -> family.addMetric(List.of(task), nanos / NANOSECONDS_PER_SECOND));
