@@ -71,7 +71,7 @@ class RetryBudgetTest extends StorageClientFixture {
     var kept = client.budget.rounds(existing);
     var first = merged.apply(100);
 
-    LongStream.range(101, 200).forEach(merged::apply);
+    LongStream.range(101, 200).forEach(id -> assertNotSame(first, merged.apply(id)));
 
     assertSame(kept, client.budget.rounds(existing));
     assertNotSame(first, merged.apply(100));
