@@ -193,7 +193,7 @@ public final class NodeRegistrar {
    */
   private List<Long> partitionsThatNeed(Metadata current, NodeRecord node) {
     long now = nanoTime.getAsLong();
-    attemptsByOldNode.values().removeIf(each -> now - each.lastNanos() > ATTEMPT_GAP_NANOS_MAX);
+    forgetEndedAttempts(now);
     var attempts =
         attemptsByOldNode.compute(
             node.nodeId(), (_, old) -> new Attempts(old == null ? now : old.firstNanos(), now));
@@ -206,6 +206,15 @@ public final class NodeRegistrar {
         .map(PartitionRecord::partitionId)
         .sorted()
         .toList();
+  }
+
+  /** Attempts end with a pause, and when the old node is heard from again. */
+  private void forgetEndedAttempts(long now) {
+    attemptsByOldNode.entrySet().removeIf(each -> {
+      var silence = reports.sinceLastContact(each.getKey());
+      return now - each.getValue().lastNanos() > ATTEMPT_GAP_NANOS_MAX
+          || (silence != null && silence.toNanos() < now - each.getValue().firstNanos());
+    });
   }
 
   private boolean worksWithout(
@@ -291,11 +300,10 @@ public final class NodeRegistrar {
   }
 
   private boolean hasPendingAttempt() {
-    long now = nanoTime.getAsLong();
+    forgetEndedAttempts(nanoTime.getAsLong());
     var nodes = metadata.get().image().nodes();
-    return attemptsByOldNode.entrySet().stream()
-        .filter(each -> now - each.getValue().lastNanos() <= ATTEMPT_GAP_NANOS_MAX)
-        .map(each -> nodes.get(each.getKey()))
+    return attemptsByOldNode.keySet().stream()
+        .map(nodes::get)
         .anyMatch(old ->
             old != null && (old.replacedBy() == null || reports.latest(old.replacedBy()) == null));
   }

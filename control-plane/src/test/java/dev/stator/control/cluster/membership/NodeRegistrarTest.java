@@ -51,6 +51,21 @@ class NodeRegistrarTest extends ControlPlaneFixture {
     assertWaits(node, "mount that node's disk");
   }
 
+  /** The last heartbeats of the other nodes are a little newer than that of the first. */
+  @Test
+  void attemptsFromBeforeTheNodeReturnedProveNothing() throws InterruptedException {
+    assertWaits(startEmpty(1), "heartbeat");
+    nodes.stop("n1", false);
+    heartbeatsAfter(1);
+
+    var node = startEmpty(1);
+    heartbeatsAfter(1);
+    nodes.stop("n2", true);
+    nodes.stop("n3", true);
+    heartbeatsAfter(1);
+    assertWaits(node, "mount that node's disk");
+  }
+
   @Test
   void aNodeThatStopsDuringTheWaitNoLongerCounts() throws InterruptedException {
     var node = startEmpty(1);
