@@ -220,7 +220,8 @@ def manage(cluster: Cluster) -> None:
     use_and_delete_entities(cluster)
     revoke_on_another_router(cluster)
     section = MANUAL.read_text().split("\n## Supported operations\n")[1].split("\n#")[0]
-    expect(set(re.findall(r"`([A-Z]\w+)`", section)) - cluster.called, set())
+    needs_a_provider = {"AssumeRoleWithWebIdentity"}  # See AssumeRoleWithWebIdentityTest.
+    expect(set(re.findall(r"`([A-Z]\w+)`", section)) - cluster.called, needs_a_provider)
 
     cluster.iam.create_role(RoleName="reader", AssumeRolePolicyDocument=trust(f"{ARN}root"))
     cluster.iam.attach_role_policy(RoleName="reader", PolicyArn=READ_ONLY)

@@ -95,6 +95,8 @@ def check(database: Database, expected: Json, same_caller: bool) -> None:
     api, recorded = database.api, expected["features"]
     if same_caller:  # A transaction token belongs to its caller.
         write_log_tail(api)
+    else:  # The cluster was just secured, so the archive begins a new base with a key.
+        wait_until_archived(api)
     expect_equal("Accounts after a repeated transaction", expected["items"]["Accounts"], database.items("Accounts"))
     deposit(api, "after-the-upgrade")
     expect_equal("features", recorded["descriptions"], describe(database, recorded), allow_new_fields=True)

@@ -113,7 +113,9 @@ class LifecycleTest {
     var command =
         Server.storageNode(directory, "n1", "--control-plane=127.0.0.1:" + TestPorts.reserve())
             .command();
-    command.environment().put("STATOR_JAVA_OPTS", "-Djava.io.tmpdir=" + directory.resolve("none"));
+    // Only this variable overrides the launcher's path to the libraries that training extracts.
+    var options = "-Djava.io.tmpdir=%1$s -Djava.library.path=%1$s";
+    command.environment().put("_JAVA_OPTIONS", options.formatted(directory.resolve("none")));
     var result = TestProcess.run(command);
     assertEquals(1, result.exitCode(), result.output());
     assertContains("must be writable and not mounted noexec", result.output());

@@ -75,6 +75,7 @@ final class MaximumSizeRequests {
   /** Creates and fills the tables, and returns the large requests. */
   List<LargeRequest> prepare() throws IOException {
     create("Large", "");
+    create("Small", "");
     create(
         "Derived",
         ",'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_AND_OLD_IMAGES'},'GlobalSecondaryIndexes':[{'IndexName':'all','Projection':{'ProjectionType':'ALL'},'KeySchema':[{'AttributeName':'s','KeyType':'HASH'}]}]");
@@ -176,16 +177,16 @@ final class MaximumSizeRequests {
     throw new AssertionError("no shard has records");
   }
 
-  /** Returns requests for small items in the same partitions. */
+  /** Returns requests for a table of small items, because routers estimate costs by table. */
   List<LargeRequest> small() {
     return List.of(
         request(
             "UpdateItem small",
-            "{'TableName':'Large','Key':{"
+            "{'TableName':'Small','Key':{"
                 + key("r2", -1)
                 + "},'UpdateExpression':'ADD n :one','ExpressionAttributeValues':{':one':{'N':'1'}},'ReturnValues':'ALL_NEW'}"),
         request(
             "GetItem small",
-            "{'TableName':'Large','ConsistentRead':true,'Key':{" + key("r2", -1) + "}}"));
+            "{'TableName':'Small','ConsistentRead':true,'Key':{" + key("r2", -1) + "}}"));
   }
 }

@@ -17,12 +17,14 @@ import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.lucene.codecs.CodecUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,7 +108,9 @@ class IndexFilesTest {
     try (var merger = Executors.newSingleThreadExecutor();
         var files = filled(items)) {
       files.commit();
-      var _ = merger.submit(() -> files.merge(segments -> new Segment.Merge(segments, true)));
+      // Without a pause after each megabyte, a fast machine copies all vectors before the check.
+      Runnable pace = () -> LockSupport.parkNanos(Duration.ofMillis(25).toNanos());
+      var _ = merger.submit(() -> files.merge(segments -> new Segment.Merge(segments, true), pace));
       Await.until(
           "the merge has copied enough",
           () -> !named("vex").isEmpty() && Files.size(named("vec").getFirst()) >= copiedBytes);
