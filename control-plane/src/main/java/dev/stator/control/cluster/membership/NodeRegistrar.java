@@ -210,11 +210,13 @@ public final class NodeRegistrar {
 
   /** Attempts end with a pause, and when the old node is heard from again. */
   private void forgetEndedAttempts(long now) {
-    attemptsByOldNode.entrySet().removeIf(each -> {
-      var silence = reports.sinceLastContact(each.getKey());
-      return now - each.getValue().lastNanos() > ATTEMPT_GAP_NANOS_MAX
-          || (silence != null && silence.toNanos() < now - each.getValue().firstNanos());
-    });
+    attemptsByOldNode
+        .entrySet()
+        .removeIf(each -> {
+          var silence = reports.sinceLastContact(each.getKey());
+          return now - each.getValue().lastNanos() > ATTEMPT_GAP_NANOS_MAX
+              || (silence != null && silence.toNanos() < now - each.getValue().firstNanos());
+        });
   }
 
   private boolean worksWithout(
