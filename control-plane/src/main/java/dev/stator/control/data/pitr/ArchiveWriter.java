@@ -110,23 +110,28 @@ final class ArchiveWriter {
             .orElseThrow(() -> new IOException("The archive's record has been removed"));
     var published = record.stored(PitrProperties.watermarkMillis(image));
     var state = chain.tip().state();
-    var writer = new ArchiveWriter(cluster, layout, chain);
-    // Without an announced base, the registration may not have reached every partition.
-    writer.needsSpan = state.latestBase() == null && state.copying() == 0;
+    String discontinuity = null;
     // After a reset of the clock, the map's last window can be that of an earlier span.
     if (!published.isEmpty()
         && !(chain.tip().head().clockResets() > 0
             && state.endsSpanAt(published.getLast().toMillis()))) {
       long publishedMillis = published.getLast().toMillis();
       if (known == null || !chain.tip().head().accountsFor(publishedMillis)) {
-        writer.endSpan("The object store lacks a part of its archive.");
+        discontinuity = "The object store lacks a part of its archive.";
       } else if (record.current()
           && known.closedMillis() - publishedMillis > AHEAD_OF_MAP_MILLIS_MAX
           && !heads.isUnpublished(archive.id(), PitrProperties.watermarkMillis(image))) {
-        writer.endSpan("Its archive is newer than the cluster.");
+        discontinuity = "Its archive is newer than the cluster.";
       } else {
         chain.closeAt(publishedMillis);
       }
+    }
+    // The writer measures jumps of the clocks from the closed time, which is final only now.
+    var writer = new ArchiveWriter(cluster, layout, chain);
+    // Without an announced base, the registration may not have reached every partition.
+    writer.needsSpan = state.latestBase() == null && state.copying() == 0;
+    if (discontinuity != null) {
+      writer.endSpan(discontinuity);
     }
     return writer;
   }

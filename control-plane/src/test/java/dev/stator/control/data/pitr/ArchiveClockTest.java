@@ -310,6 +310,21 @@ class ArchiveClockTest {
   }
 
   @Test
+  void downtimeBeforeANewSpanIsNoJumpOfTheClocks() throws IOException, InterruptedException {
+    var table = pitr.archivedTable("live", 35);
+    var instants = write(table, 2);
+    pitr.rounds(2); // The map's watermark is now ahead of the stored head.
+    cluster.consumers.values().forEach(consumer -> consumer.overflowed = true);
+    cluster.nowMillis += Duration.ofMinutes(5).toMillis();
+    pitr.failOver();
+    pitr.rounds(2);
+    instants.addAll(write(table, 3));
+
+    assertEquals(2, pitr.store.names("base.json").size());
+    assertRestores(table, instants);
+  }
+
+  @Test
   void aSpanThatEndsInTheFutureExpires() throws InterruptedException {
     var table = pitr.archivedTable("live", 1);
     cluster.allAheadMillis = YEAR;
