@@ -14,6 +14,7 @@ import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -113,9 +114,8 @@ class LifecycleTest {
     var command =
         Server.storageNode(directory, "n1", "--control-plane=127.0.0.1:" + TestPorts.reserve())
             .command();
-    // Only this variable overrides the launcher's path to the libraries that training extracts.
-    var options = "-Djava.io.tmpdir=%1$s -Djava.library.path=%1$s";
-    command.environment().put("_JAVA_OPTIONS", options.formatted(directory.resolve("none")));
+    var file = Files.createFile(directory.resolve("file")); // A missing directory may be created.
+    command.environment().put("STATOR_JAVA_OPTS", "-Djava.io.tmpdir=" + file);
     var result = TestProcess.run(command);
     assertEquals(1, result.exitCode(), result.output());
     assertContains("must be writable and not mounted noexec", result.output());

@@ -113,7 +113,7 @@ class IndexFilesTest {
       var _ = merger.submit(() -> files.merge(segments -> new Segment.Merge(segments, true), pace));
       Await.until(
           "the merge has copied enough",
-          () -> !named("vex").isEmpty() && Files.size(named("vec").getFirst()) >= copiedBytes);
+          () -> !named(unfinished).isEmpty() && Files.size(named("vec").getFirst()) >= copiedBytes);
       Files.createLink(link, named(unfinished).getFirst());
     }
     assertTrue(Files.size(link) < bytesMax, Files.size(link) + " bytes were written");
