@@ -56,6 +56,7 @@ class RestoreSourcesTest {
       client.command(0, "backup", "schedule", "remove", "often");
       client.await("no backup runs", () -> DataJob.active(production.image()).isEmpty());
       createTable(client, "unsaved", false);
+      production.awaitArchived(); // The metadata's history dates a change up to 50 ms late.
       for (String table : List.of("archived", "deleted", "plain")) {
         put(client, table, "late");
       }
