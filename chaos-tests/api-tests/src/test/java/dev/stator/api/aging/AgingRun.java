@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.tablebackup.BackupAdmin;
+import dev.stator.api.kinesis.Kinesalite;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.testing.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,17 +43,27 @@ final class AgingRun {
   /** The day that the permanent table's item holds, by the time of its write. */
   private final NavigableMap<Instant, Integer> writes = new TreeMap<>();
 
-  /**
-   * @param retentionDays of point-in-time recovery and of the schedules
-   */
-  AgingRun(AgingCluster cluster, int retentionDays, Destinations destinations) {
+  private AgingRun(AgingCluster cluster, int retentionDays, Destinations destinations) {
     this.cluster = cluster;
     this.retentionDays = retentionDays;
     this.destinations = destinations;
     this.tasks = new PeriodicTasks(cluster);
   }
 
-  void run(List<Integer> censusDays, boolean restartsDaily) throws IOException {
+  /**
+   * @param retentionDays of point-in-time recovery and of the schedules
+   */
+  static void run(
+      Path directory, int retentionDays, List<Integer> censusDays, boolean restartsDaily)
+      throws IOException {
+    try (var kinesis = new Kinesalite();
+        var cluster = AgingCluster.twoRegions(directory, kinesis.flags(directory))) {
+      new AgingRun(cluster, retentionDays, new Destinations(kinesis, directory.resolve("triggers")))
+          .run(censusDays, restartsDaily);
+    }
+  }
+
+  private void run(List<Integer> censusDays, boolean restartsDaily) throws IOException {
     var start = setUp();
     int partitions = cluster.admin.image().partitions().size();
     var censuses = new ArrayList<Census>();
