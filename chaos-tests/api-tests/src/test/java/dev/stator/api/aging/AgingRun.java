@@ -75,6 +75,7 @@ final class AgingRun {
       script.run();
       // Before the night, so that the new leader's delays have passed in the morning.
       if (restartsDaily) {
+        tasks.observe();
         cluster.restart();
       } else {
         script.endTerms();

@@ -48,6 +48,7 @@ final class GrowthBounds {
     limited("(bytes of )?files /[\\w-]+/raft/log/#/(current/#|history)"); // RetentionPlan
     limited("instances replication\\.(retention|ratis\\.history)\\..*"); // the same
     limited("merged partitions"); // PartitionRecord
+    limited("instances control\\..*\\.Metadata(\\$Remembered|Result\\$.*)"); // MetadataDraft
     limited("instances model\\..*"); // MapHistory, whose bytes count towards the heap
     limited("instances (control\\.service\\.RecentReplies|proto\\.wire\\.).*"); // RecentReplies
     limited("instances runtime\\.log\\.(RecentLog|FilteredEvent).*"); // RecentLog

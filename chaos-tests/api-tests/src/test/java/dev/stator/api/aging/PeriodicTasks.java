@@ -48,6 +48,10 @@ final class PeriodicTasks {
 
   private final Map<String, Double> lastValues = new HashMap<>();
   private final Set<String> ran = new HashSet<>();
+
+  /** Some loops start with their first work, so they can be absent after a restart. */
+  private final Set<String> startedLoops = new HashSet<>();
+
   private List<String> series = List.of();
 
   PeriodicTasks(AgingCluster cluster) {
@@ -61,6 +65,10 @@ final class PeriodicTasks {
 
   void observe() {
     series = cluster.series();
+    var loops = loops();
+    REQUIRED_LOOPS.stream()
+        .filter(name -> loops.stream().anyMatch(line -> line.contains('"' + name + '"')))
+        .forEach(startedLoops::add);
     progress.forEach((task, supplier) -> {
       double value = supplier.getAsDouble();
       if (value > 0 && value != lastValues.getOrDefault(task, 0.0)) {
@@ -74,13 +82,10 @@ final class PeriodicTasks {
   List<String> notRun() {
     var tasks = new ArrayList<>(progress.keySet());
     tasks.removeAll(ran);
-    var loops = series.stream().filter(line -> line.startsWith(OVERDUE)).toList();
-    loops.stream()
+    loops().stream()
         .filter(line -> AgingCluster.value(line) > OVERDUE_MAX.toSeconds())
         .forEach(tasks::add);
-    REQUIRED_LOOPS.stream()
-        .filter(name -> loops.stream().noneMatch(line -> line.contains('"' + name + '"')))
-        .forEach(tasks::add);
+    REQUIRED_LOOPS.stream().filter(name -> !startedLoops.contains(name)).forEach(tasks::add);
     if (total("stator_control_plane_data_keys_retired") > 0) {
       tasks.add("the destruction of rotated keys");
     }
@@ -89,6 +94,11 @@ final class PeriodicTasks {
 
   void reset() {
     ran.clear();
+    startedLoops.clear();
+  }
+
+  private List<String> loops() {
+    return series.stream().filter(line -> line.startsWith(OVERDUE)).toList();
   }
 
   private double total(String metric) {
