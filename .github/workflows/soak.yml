@@ -23,9 +23,9 @@ jobs:
           - part: api-2
             tests: "dev/stator/api/**/*Test,!dev/stator/api/c*/**/*Test"
           - part: chaos-runs
-            tests: "ChaosRunTest"
+            tests: "ChaosRunTest,MistakeRunTest,PlantedBugRunTest"
           - part: chaos-other
-            tests: "dev/stator/chaos/**/*Test,!ChaosRunTest"
+            tests: "dev/stator/chaos/**/*Test,!ChaosRunTest,!MistakeRunTest,!PlantedBugRunTest"
     timeout-minutes: 350
     runs-on: ubuntu-24.04
     container:
