@@ -17,6 +17,7 @@ import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.disk.IoControl;
 import dev.stator.chaos.fault.mistake.MistakeKind;
+import dev.stator.chaos.fault.mistake.Scope;
 import dev.stator.chaos.proxy.LoadBalancer;
 import dev.stator.chaos.workload.transaction.PartitionOutageCheck;
 import dev.stator.runtime.health.LoggedExceptions;
@@ -325,7 +326,10 @@ public final class ChaosRun {
     if (options.proxy() != null) {
       return options.servers() ? LoadBalancer.ROUTERS_MAX : ROUTERS;
     }
-    return options.load() == Options.Load.MINIMAL ? 1 : ROUTERS;
+    // A router can get a peer's disk or settings only if it has a peer.
+    boolean needsPeer =
+        !options.servers() && options.mistakes().stream().anyMatch(m -> m.scope() == Scope.ROUTER);
+    return options.load() == Options.Load.MINIMAL && !needsPeer ? 1 : ROUTERS;
   }
 
   private static Driver driver(Options options, Path folder, RunLog runLog) throws IOException {

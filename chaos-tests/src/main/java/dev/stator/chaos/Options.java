@@ -86,8 +86,8 @@ public record Options(
                                    The scopes are: %s (default: each in turn). The cluster gets
                                    3 AZs, by default 3 control-plane members, and --secure for a mistake with keys
         --load full|low|minimal    low: about 70 calls a second; minimal: about 20, only of the register, set and
-                                   bank workloads, through one router, or also of the counters through --proxy
-                                   (default: full)
+                                   bank workloads, or also of the counters through --proxy. It needs only one router,
+                                   except for --proxy and a router's mistakes (default: full)
         --election-timeout-ms N    Raft election timeout (default: 2000)
         --reshape LIST             partition jobs to run: %s (default: all)
         --balancer                 run an aggressive balancer and lose a node for good; the defaults become

@@ -14,6 +14,9 @@ import java.util.List;
  * chaos.driver replace the duration of the faults and the driver.
  */
 final class ChaosCommand {
+  /** These flags leave most of the CPU to the processes that restart. */
+  static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";
+
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
 
   private ChaosCommand() {}

@@ -1,5 +1,6 @@
 package dev.stator.chaos;
 
+import static dev.stator.chaos.ChaosCommand.LIGHT;
 import static dev.stator.chaos.ChaosCommand.attempt;
 import static dev.stator.chaos.ChaosCommand.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 @Isolated("its servers must answer clients with short timeouts")
 class ChaosRunTest {
-  private static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";
-
   /** A shorter run also injects every fault, and continues until each checker has enough work. */
   private static final int FEATURE_SECONDS = Tier.isScenarioRun() ? 60 : 300;
 
@@ -76,6 +75,15 @@ class ChaosRunTest {
   @Test
   void undoingMistakesOnSeparateRolesLosesNothing() {
     run(0, "--control-planes 1 --mistakes empty-directory:nodes,swapped-directory:node" + LIGHT);
+  }
+
+  /** {@link MistakeRunTest} makes every mistake, but as a scenario only under a light load. */
+  @Soak
+  @Test
+  void undoingMistakesAmongPartitionJobsAndAllWorkloadsLosesNothing() {
+    run(
+        0,
+        "--servers --load low --mistakes empty-directory:node,old-copy:member,swapped-directory:all");
   }
 
   @Soak

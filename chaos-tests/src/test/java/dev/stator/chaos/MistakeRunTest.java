@@ -3,6 +3,7 @@ package dev.stator.chaos;
 import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
+import dev.stator.testing.Tier;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -10,8 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Makes and undoes every operator mistake, in every scope of both layouts. These runs mostly wait
- * for processes, so other scenarios may run beside them.
+ * Makes and undoes every operator mistake, in every scope of both layouts. As scenarios, the runs
+ * have a light load, so that others can run beside them. The soak tier adds partition jobs and all
+ * workloads.
  */
 @Slow
 class MistakeRunTest {
@@ -59,7 +61,8 @@ class MistakeRunTest {
   /** Makes the mistakes one after another in one cluster. The seconds only extend the timeout. */
   private static void undoInEveryScope(boolean servers, Predicate<MistakeKind> selected) {
     var kinds = Stream.of(MistakeKind.values()).filter(selected).map(Options::shown).toList();
-    var flags = "--load low --mistakes " + String.join(",", kinds) + (servers ? " --servers" : "");
-    ChaosCommand.run(600 * kinds.size(), flags);
+    var flags = "--mistakes " + String.join(",", kinds) + (servers ? " --servers" : "");
+    var load = Tier.isScenarioRun() ? ChaosCommand.LIGHT : " --load low";
+    ChaosCommand.run(600 * kinds.size(), flags + load);
   }
 }

@@ -4,6 +4,7 @@ import dev.stator.chaos.Options.PlantedBug;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * chaos.plantedSplits lists the numbers of partitions per table, such as 1,4.
  */
 @Slow
+@Isolated("its servers must answer clients with short timeouts")
 class PlantedBugRunTest {
   @Soak
   @ParameterizedTest
