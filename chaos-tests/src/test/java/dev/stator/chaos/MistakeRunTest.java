@@ -7,15 +7,16 @@ import dev.stator.testing.Tier;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Makes and undoes every operator mistake, in every scope of both layouts. As scenarios, the runs
- * have a light load, so that others can run beside them. The soak tier adds partition jobs and all
- * workloads.
+ * have a light load. The soak tier adds partition jobs and all workloads.
  */
 @Slow
+@Isolated("its restarts need all cores")
 class MistakeRunTest {
   private static final Set<MistakeKind> DIRECTORY_MISTAKES =
       Set.of(
