@@ -280,7 +280,7 @@ final class BugHunt {
         round,
         () -> {
           awaitWrites(stream, WRITES_BEFORE_SPLIT);
-          splits(round, stream).ofStreamedTable();
+          splits(round, stream).atRandomKeys(ClusterUnderTest.STREAMED);
           awaitWrites(stream, WRITES_BEFORE_SPLIT);
         });
   }

@@ -52,7 +52,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   private static final int PROXY_PORT = 8443;
   private static final String CANARY = "canary";
   private static final String ENTRIES = "ChaosEntries";
-  private static final String INDEXED = "ChaosIndexed";
+  static final String INDEXED = "ChaosIndexed";
 
   /** The table with a stream. */
   static final String STREAMED = "ChaosStreamed";
@@ -240,9 +240,9 @@ public final class ClusterUnderTest implements AutoCloseable {
     return Keyspace.rowOfKey(schema(table), DynamoStore.keyOf(key));
   }
 
-  /** A row of the table with a stream, there or not. */
-  Bytes anyStreamedRow(Random random) {
-    return DynamoStore.anyRow(schema(STREAMED), random);
+  /** A random row key of {@code table}. The row need not exist. */
+  Bytes anyRow(String table, Random random) {
+    return DynamoStore.anyRow(schema(table), random);
   }
 
   private TableSchema schema(String table) {

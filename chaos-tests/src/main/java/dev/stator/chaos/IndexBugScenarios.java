@@ -83,7 +83,7 @@ final class IndexBugScenarios {
 
   private void split() throws IOException {
     new SplitBugScenarios(cluster, driver, runLog, () -> workload.tally().known(), seed)
-        .amongManyWrites();
+        .withQueuedIndexChanges();
   }
 
   /** So that what comes late comes from who leads no more. */

@@ -77,11 +77,15 @@ final class SplitBugScenarios {
 
   /** Links are slow, so that writes wait between the door and the log when a split goes by. */
   void amongManyWrites() throws IOException {
-    for (var node : cluster.topology().storageNames()) {
-      driver.slowLink(node, SLOW_KILOBITS);
-    }
+    slowLinks();
     for (int i = 0; i < SPLITS_PER_ROUND; i++) {
       split(middle(any(cluster.admin().image())));
+    }
+  }
+
+  private void slowLinks() throws IOException {
+    for (var node : cluster.topology().storageNames()) {
+      driver.slowLink(node, SLOW_KILOBITS);
     }
   }
 
@@ -108,10 +112,15 @@ final class SplitBugScenarios {
     driver.heal();
   }
 
-  /** The table with a stream is split at random keys. */
-  void ofStreamedTable() {
+  /** Splits the indexed table while slow links keep changes waiting for its global indexes. */
+  void withQueuedIndexChanges() throws IOException {
+    slowLinks();
+    atRandomKeys(ClusterUnderTest.INDEXED);
+  }
+
+  void atRandomKeys(String table) {
     for (int i = 0; i < SPLITS_PER_ROUND; i++) {
-      var row = cluster.anyStreamedRow(random);
+      var row = cluster.anyRow(table, random);
       var partition = cluster.admin().image().partitionOf(row);
       if (partition != null && !partition.start().equals(row)) {
         split(new Split(partition.partitionId(), row, 0));
