@@ -1,6 +1,7 @@
 package dev.stator.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.cluster.ClusterImage;
@@ -14,13 +15,41 @@ import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A router's heartbeats to members in this process, and the survey that reads them. */
 @Slow
 class RouterHeartbeatsTest {
+  @Test
+  void aTimeoutSaysNothingAboutOtherRoutersButARefusalDoes() throws Exception {
+    var image = ClusterImage.EMPTY.withClusterVersion(4);
+    var rounds = new AtomicInteger();
+    var silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    var members = List.of("127.0.0.1:" + silent.getLocalPort());
+    try (silent;
+        var channels = new GrpcChannels();
+        var heartbeats =
+            new RouterHeartbeats(
+                "127.0.0.1:8000",
+                () -> members,
+                channels::to,
+                () -> image,
+                () -> rounds.incrementAndGet() < 0)) {
+      heartbeats.start();
+      Await.until("the first heartbeat has timed out", () -> rounds.get() > 1);
+      assertFalse(heartbeats.knowsOfOthers());
+      silent.close();
+      Await.until("the refusal is a result", heartbeats::knowsOfOthers);
+      assertFalse(heartbeats.areOthersReady());
+    }
+  }
+
   @Test
   void aRouterAndItsShutdownStayKnownWithoutTheLeader(@TempDir Path folder) throws Exception {
     try (var control = new TestControlPlane(folder, 3);

@@ -209,7 +209,7 @@ final class RouterRole implements Role {
     if (map.tables().isEmpty()) {
       return WarmUp.Need.NO;
     }
-    if (!heartbeats.hasAsked()) {
+    if (!heartbeats.knowsOfOthers()) {
       return WarmUp.Need.UNKNOWN;
     }
     return heartbeats.areOthersReady() ? WarmUp.Need.YES : WarmUp.Need.NO;

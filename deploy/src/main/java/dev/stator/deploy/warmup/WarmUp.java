@@ -21,8 +21,11 @@ public final class WarmUp implements AutoCloseable {
   /** The compiler has settled if it has worked for less than a tenth of such a window. */
   static final Duration WINDOW = Duration.ofSeconds(2);
 
-  /** How long a process that is otherwise ready waits for the status of the other routers. */
-  static final Duration DECISION_TIMEOUT = Duration.ofMillis(500);
+  /**
+   * How long a process with a cluster map waits for the status of the other routers. It covers
+   * three heartbeats that time out. A control plane that refuses connections causes no wait.
+   */
+  static final Duration DECISION_TIMEOUT = Duration.ofSeconds(7);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -99,10 +102,18 @@ public final class WarmUp implements AutoCloseable {
         mapNanos = now;
         yield true;
       }
-      case UNKNOWN -> now - mapNanos < DECISION_TIMEOUT.toNanos();
+      case UNKNOWN -> awaitsDecision(now);
       case NO -> false;
       case YES -> warm(now);
     };
+  }
+
+  private boolean awaitsDecision(long now) {
+    if (now - mapNanos < DECISION_TIMEOUT.toNanos()) {
+      return true;
+    }
+    LOG.info("Skipping the warm-up, because most control plane members do not answer");
+    return false;
   }
 
   private boolean warm(long now) {

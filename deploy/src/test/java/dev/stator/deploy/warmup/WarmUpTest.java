@@ -57,6 +57,17 @@ class WarmUpTest {
   }
 
   @Test
+  void warmsUpIfOnlyTheSecondHeartbeatIsAnswered() {
+    need = Need.UNKNOWN;
+    nanos += Duration.ofSeconds(4).toNanos();
+    warmUp.run();
+    assertNotNull(warmUp.notReadyBecause());
+    need = Need.YES;
+    warmUp.run();
+    assertEquals(1, steps);
+  }
+
+  @Test
   void aFailureDoesNotKeepTheProcessUnready() {
     Runnable failing =
         () -> {

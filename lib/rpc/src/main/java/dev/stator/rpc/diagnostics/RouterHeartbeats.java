@@ -6,6 +6,7 @@ import dev.stator.proto.wire.RouterHeartbeatReply;
 import dev.stator.proto.wire.RouterHeartbeatRequest;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class RouterHeartbeats implements AutoCloseable {
   private final Supplier<ClusterImage> map;
   private final BackgroundLoop loop = new BackgroundLoop("router-heartbeat", this::runRound);
   private final BooleanSupplier ready;
-  private volatile boolean asked;
+  private volatile boolean knowsOfOthers;
   private volatile boolean othersReady;
 
   public RouterHeartbeats(
@@ -63,12 +64,15 @@ public final class RouterHeartbeats implements AutoCloseable {
 
   private Duration runRound() {
     var request = heartbeat.toBuilder().setReady(ready.getAsBoolean()).build();
-    return sendToAll(request) ? INTERVAL : INTERVAL.dividedBy(10);
+    return sendToAll(request) && knowsOfOthers ? INTERVAL : INTERVAL.dividedBy(10);
   }
 
-  /** Whether the members have answered the first heartbeat, or have failed to. */
-  public boolean hasAsked() {
-    return asked;
+  /**
+   * Whether {@link #areOthersReady} has a result. Timeouts at most members are none, because the
+   * first TLS handshakes of a new process on a busy machine can take that long.
+   */
+  public boolean knowsOfOthers() {
+    return knowsOfOthers;
   }
 
   /** While this router is not ready: whether a member has last said that most others are. */
@@ -78,17 +82,30 @@ public final class RouterHeartbeats implements AutoCloseable {
 
   /** Returns false while the cluster is not known to support heartbeats. */
   private boolean sendToAll(RouterHeartbeatRequest request) {
-    if (map.get().clusterVersion() < CLUSTER_VERSION_MIN) {
+    var image = map.get();
+    if (image.clusterVersion() < CLUSTER_VERSION_MIN) {
+      knowsOfOthers = !image.clusterId().isEmpty(); // An older cluster will never say.
       return false;
     }
     var calls = new LinkedHashMap<String, Future<RouterHeartbeatReply>>();
     members.get().forEach(member -> calls.put(member, send(member, request)));
     boolean anySaysReady = false;
+    int timeouts = 0;
     for (var call : calls.entrySet()) {
-      anySaysReady |= await(call.getKey(), call.getValue()).getOthersReady();
+      try {
+        anySaysReady |= call.getValue().get().getOthersReady();
+      } catch (ExecutionException e) {
+        LOG.debug("The heartbeat to {} failed: {}", call.getKey(), e.getMessage());
+        timeouts += Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
+      } catch (InterruptedException e) {
+        call.getValue().cancel(true);
+        Thread.currentThread().interrupt();
+      }
     }
     othersReady = anySaysReady;
-    asked = true;
+    if (anySaysReady || timeouts * 2 < calls.size()) {
+      knowsOfOthers = true;
+    }
     return true;
   }
 
@@ -96,18 +113,6 @@ public final class RouterHeartbeats implements AutoCloseable {
     return DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
         .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .routerHeartbeat(request);
-  }
-
-  private static RouterHeartbeatReply await(String member, Future<RouterHeartbeatReply> call) {
-    try {
-      return call.get();
-    } catch (ExecutionException e) {
-      LOG.debug("The heartbeat to {} failed: {}", member, e.getMessage());
-    } catch (InterruptedException e) {
-      call.cancel(true);
-      Thread.currentThread().interrupt();
-    }
-    return RouterHeartbeatReply.getDefaultInstance();
   }
 
   @Override
