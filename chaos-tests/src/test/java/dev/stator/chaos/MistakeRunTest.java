@@ -1,10 +1,12 @@
 package dev.stator.chaos;
 
+import dev.stator.chaos.fault.mistake.Mistake;
 import dev.stator.chaos.fault.mistake.MistakeKind;
+import dev.stator.chaos.fault.mistake.Scope;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
-import java.util.Set;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -18,51 +20,50 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 @Isolated("its restarts need all cores")
 class MistakeRunTest {
-  private static final Set<MistakeKind> DIRECTORY_MISTAKES =
-      Set.of(
-          MistakeKind.EMPTY_DIRECTORY,
-          MistakeKind.SWAPPED_DIRECTORY,
-          MistakeKind.READ_ONLY_DIRECTORY,
+  /** A snapshot needs a running cluster, so those mistakes do not separate the others. */
+  private static final List<MistakeKind> DIRECTORY_MISTAKES =
+      List.of(
+          MistakeKind.OLD_COPY,
           MistakeKind.COPIED_DIRECTORY,
-          MistakeKind.OLD_COPY);
+          MistakeKind.READ_ONLY_DIRECTORY,
+          MistakeKind.EMPTY_DIRECTORY,
+          MistakeKind.SWAPPED_DIRECTORY);
 
   @Soak
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void undoingAWrongDirectoryLosesNothing(boolean servers) {
-    undoInEveryScope(servers, DIRECTORY_MISTAKES::contains);
+    undoInEveryScope(servers, DIRECTORY_MISTAKES);
   }
 
   @Soak
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void undoingWrongKeysLosesNothing(boolean servers) {
-    undoInEveryScope(servers, MistakeKind::needsKeys);
+    undoInEveryScope(servers, kinds(MistakeKind::needsKeys));
   }
 
   @Soak
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void undoingADowngradeLosesNothing(boolean servers) {
-    undoInEveryScope(servers, kind -> kind == MistakeKind.PREVIOUS_BINARY);
+  void undoingAWrongSettingOrADowngradeLosesNothing(boolean servers) {
+    undoInEveryScope(servers, kinds(kind -> !DIRECTORY_MISTAKES.contains(kind) && !kind.needsKeys()));
   }
 
-  @Soak
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void undoingAWrongSettingLosesNothing(boolean servers) {
-    undoInEveryScope(
-        servers,
-        kind ->
-            !DIRECTORY_MISTAKES.contains(kind)
-                && !kind.needsKeys()
-                && kind != MistakeKind.PREVIOUS_BINARY);
+  private static List<MistakeKind> kinds(Predicate<MistakeKind> selected) {
+    return Stream.of(MistakeKind.values()).filter(selected).toList();
   }
 
-  /** Makes the mistakes one after another in one cluster. The seconds only extend the timeout. */
-  private static void undoInEveryScope(boolean servers, Predicate<MistakeKind> selected) {
-    var kinds = Stream.of(MistakeKind.values()).filter(selected).map(Options::shown).toList();
-    var flags = "--mistakes " + String.join(",", kinds) + (servers ? " --servers" : "");
+  /**
+   * Makes the mistakes in one cluster, scope by scope, so that refused starts share one recovery.
+   * The seconds only extend the timeout.
+   */
+  private static void undoInEveryScope(boolean servers, List<MistakeKind> kinds) {
+    var mistakes =
+        Stream.of(Scope.values())
+            .flatMap(scope -> kinds.stream().map(kind -> new Mistake(kind, scope).toString()))
+            .toList();
+    var flags = "--mistakes " + String.join(",", mistakes) + (servers ? " --servers" : "");
     var load = Tier.isScenarioRun() ? ChaosCommand.LIGHT : " --load low";
     ChaosCommand.run(600 * kinds.size(), flags + load);
   }

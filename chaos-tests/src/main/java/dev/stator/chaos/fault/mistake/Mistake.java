@@ -28,6 +28,11 @@ public record Mistake(MistakeKind kind, Scope scope) {
     return kind == MistakeKind.SWAPPED_DIRECTORY ? List.of(machine, peer) : machines;
   }
 
+  /** Whether this mistake can be made while the targets of {@code earlier} are still stopped. */
+  boolean canFollow(Mistake earlier, Topology topology) {
+    return !kind.needsSnapshot() && targets(topology).equals(earlier.targets(topology));
+  }
+
   /**
    * Returns the machine whose directory or settings a target gets. If the mistake is made on all
    * machines of a role, they swap in a circle, or all copy from the first.

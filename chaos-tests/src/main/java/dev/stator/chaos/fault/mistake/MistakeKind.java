@@ -34,6 +34,11 @@ public enum MistakeKind {
     return this == WRONG_KEYS || this == WRONG_MASTER_KEY || this == NO_KEYS;
   }
 
+  /** Whether the mistake uses a copy of the disk of a running machine. */
+  boolean needsSnapshot() {
+    return this == COPIED_DIRECTORY || this == OLD_COPY;
+  }
+
   boolean needsPeer() {
     return this == SWAPPED_DIRECTORY
         || this == COPIED_DIRECTORY

@@ -38,7 +38,7 @@ final class MistakePlanner {
     this.scratch = scratch;
   }
 
-  /** Call it while the cluster runs. */
+  /** A mistake that needs a snapshot must be planned while the cluster runs. */
   List<Launch> plan() throws IOException {
     var launches = new ArrayList<Launch>();
     for (var target : mistake.targets(topology)) {

@@ -18,6 +18,9 @@ import java.util.StringJoiner;
 /**
  * Makes one mistake after the other: kills the targets, starts them with the mistake, lets them
  * act, restarts them correctly and requires recovery. It never runs a recovery command.
+ *
+ * <p>If no target has become ready and the next mistake has the same targets, that mistake comes
+ * before the correct restart. Damage from either remains for the checkers to find.
  */
 public final class MistakeRunner {
   public static final String CHECKER = "mistakes";
@@ -43,19 +46,27 @@ public final class MistakeRunner {
   /** Makes the mistakes that apply to the topology. */
   public void run(List<Mistake> mistakes) throws IOException, InterruptedException {
     cluster.awaitReady("the start");
-    for (var mistake : mistakes) {
-      if (!mistake.targets(topology).isEmpty()) {
-        make(mistake);
+    var applicable = mistakes.stream().filter(each -> !each.targets(topology).isEmpty()).toList();
+    var made = new ArrayList<Mistake>();
+    for (int i = 0; i < applicable.size(); i++) {
+      var mistake = applicable.get(i);
+      boolean accepted = make(mistake);
+      made.add(mistake);
+      if (accepted
+          || i + 1 == applicable.size()
+          || !applicable.get(i + 1).canFollow(mistake, topology)) {
         for (var target : mistake.targets(topology)) {
           driver.restart(target);
         }
-        cluster.awaitReady("undoing " + mistake);
-        undone++;
+        cluster.awaitReady("undoing " + made);
+        undone += made.size();
+        made.clear();
       }
     }
   }
 
-  private void make(Mistake mistake) throws IOException, InterruptedException {
+  /** Leaves the targets stopped, and returns whether one of them has become ready. */
+  private boolean make(Mistake mistake) throws IOException, InterruptedException {
     var scratch = Files.createDirectory(NamespaceSandbox.SCRATCH.resolve("mistake"));
     var launches = new MistakePlanner(driver, topology, mistake, scratch).plan();
     if (mistake.kind() == MistakeKind.OLD_COPY) {
@@ -64,23 +75,26 @@ public final class MistakeRunner {
     }
     launches.forEach(launch -> driver.kill(launch.member().name()));
     var processes = new ArrayList<MisconfiguredProcess>();
+    boolean accepted;
     try {
       for (Launch launch : launches) {
         processes.add(new MisconfiguredProcess(driver, mistake, launch, topology.metricsPort()));
       }
-      observe(mistake, processes);
+      accepted = observe(mistake, processes);
     } finally {
       for (var process : processes) {
         process.kill();
       }
     }
     DurableFile.delete(scratch);
+    return accepted;
   }
 
-  private void observe(Mistake mistake, List<MisconfiguredProcess> processes)
+  private boolean observe(Mistake mistake, List<MisconfiguredProcess> processes)
       throws IOException, InterruptedException {
     settle(mistake, processes);
-    if (processes.stream().anyMatch(MisconfiguredProcess::isReady)) {
+    boolean accepted = processes.stream().anyMatch(MisconfiguredProcess::isReady);
+    if (accepted) {
       // The checkers require every write that the cluster acknowledges in this state.
       cluster.attemptWrites();
       settle(mistake, processes);
@@ -93,6 +107,7 @@ public final class MistakeRunner {
                 .formatted(mistake, process.name(), process.outcome(), process.reason()));
       }
     }
+    return accepted;
   }
 
   private void settle(Mistake mistake, List<MisconfiguredProcess> processes)

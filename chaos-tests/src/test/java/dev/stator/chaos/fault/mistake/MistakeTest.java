@@ -45,6 +45,15 @@ class MistakeTest {
   }
 
   @Test
+  void mistakesShareARecoveryOnlyOnTheSameMachinesAndWithoutASnapshot() {
+    var first = new Mistake(MistakeKind.WRONG_KEYS, Scope.NODE);
+    assertTrue(new Mistake(MistakeKind.NO_KEYS, Scope.NODE).canFollow(first, ROLES));
+    assertFalse(new Mistake(MistakeKind.NO_KEYS, Scope.ALL).canFollow(first, ROLES));
+    assertFalse(new Mistake(MistakeKind.SWAPPED_DIRECTORY, Scope.NODE).canFollow(first, ROLES));
+    assertFalse(new Mistake(MistakeKind.OLD_COPY, Scope.NODE).canFollow(first, ROLES));
+  }
+
+  @Test
   void optionsSelectKindsAndScopes() {
     var options = Options.parse("--mistakes", "old-copy:node,all:member,changed-zone");
     assertEquals(
