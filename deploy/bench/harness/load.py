@@ -101,10 +101,13 @@ def compile_generator(protocol: str) -> Path:
 
 
 class Load:
-    """A generator process, which keeps its connections until the context ends. `streams` clients share each connection."""
+    """A generator process, which keeps its connections until the context ends. `streams` clients share each connection.
+
+    With `own_session`, Linux's autogroup scheduling gives it as much CPU as all servers together, instead of one thread's share.
+    """
 
     def __init__(
-        self, endpoint: Endpoint, request: Request, clients: int, keys: int, *, streams: int = 1, attempts: int = 10, timeout_seconds: float = 60
+        self, endpoint: Endpoint, request: Request, clients: int, keys: int, *, streams: int = 1, attempts: int = 10, timeout_seconds: float = 60, own_session: bool = False
     ) -> None:
         self.servers = endpoint.servers
         program = compile_generator(request.protocol)
@@ -125,7 +128,7 @@ class Load:
             "TIMEOUT_SECONDS": timeout_seconds,
         }
         variables = {name: str(value) for name, value in settings.items()}
-        self._process = subprocess.Popen([program], env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+        self._process = subprocess.Popen([program], env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1, start_new_session=own_session)
         self._period_start = (0.0, Cpu(0, 0), 0.0)
 
     def __enter__(self) -> Self:

@@ -29,7 +29,7 @@ from harness.stator import Stator
 
 FAULTS = {"killed": signal.SIGKILL, "frozen": signal.SIGSTOP, "shut-down": signal.SIGTERM}
 PUT, GET = orders.WORKLOADS["put"], orders.WORKLOADS["get"]
-CLIENTS = 1000
+CLIENTS = 400
 SHUTDOWN_SECONDS = 60
 FAILED = "requests that failed or were not sent"
 
@@ -40,14 +40,14 @@ def add_options(parser: Parser) -> None:
     add_rate(parser, 100, "puts, and as many reads,")
     add_partitions(parser)
     add_servers(parser, warmup=20)
-    add_rounds(parser, 5, 6, "length of the load before each fault, and during it")
+    add_rounds(parser, 3, 6, "length of the load before each fault, and during it")
 
 
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), options.rounds)
     conditions = (
         f"Measured on {cluster(options)}, and an election timeout of 1 s. The fault affects the server that leads the most partitions. "
-        f"Clients use only the other two servers, so they lose no connection. They offer {options.rate} puts and {options.rate} strong reads per second, "
+        f"Clients use only the other two servers, over {2 * CLIENTS} connections that are already open. They offer {options.rate} puts and {options.rate} strong reads per second, "
         f"for {options.seconds:g} s before the fault and as long after it, or until a shutdown has ended. "
         f"A request's time includes up to 10 attempts. {method.describe_rounds(options.rounds)}"
     )
@@ -69,8 +69,13 @@ def fail_server(options: Options, stator: Stator, fault: str) -> method.Figures:
     server = stator.leader()
     process, others = stator.processes[server], stator.endpoint([each for each in range(3) if each != server])
     with Load(others, PUT.request, CLIENTS, options.items) as puts, Load(others, GET.request, CLIENTS, options.items) as gets:
-        puts.start(options.rate)
-        gets.start(options.rate)
+        for load in (puts, gets):
+            load.run(1)  # Opens every connection, so that TLS handshakes do not prolong the failover.
+        for load in (puts, gets):
+            load.start(options.rate)
+        time.sleep(options.seconds)
+        for load in (puts, gets):
+            load.report()  # Discards the requests that waited for flushes and compilation after the full load.
         time.sleep(options.seconds)
         before = max(puts.report().longest_ms, gets.report().longest_ms)
         led = sum(stator.metric(server, "raft_serving").values())

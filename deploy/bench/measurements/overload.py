@@ -1,8 +1,9 @@
 """Goodput during bursts of three times capacity, and the recovery from them.
 
-Each round measures the capacity with a few clients, offers half of it, then three times as much on up to 4,000 connections,
+Each round measures the capacity with a few clients, offers half of it, then three times as much on up to 1,000 connections,
 and then half again. An attempt times out after 2 s, and clients retry as the AWS SDKs do, but without a retry quota.
-The first burst of each workload is reported separately: it opens the connections, and runs code that is not compiled yet.
+The first burst of each workload is reported separately: it runs code that is not compiled yet.
+The connections are opened before it. With TLS and several thousand of them, the generator's one thread cannot keep up with the handshakes.
 Uses the main configuration, and takes about 12 minutes. This compares two builds' web servers in about five:
 
   compare overload --one-server --no-secure --workloads query --warmup 30 --baseline DIR
@@ -44,10 +45,10 @@ def add_options(parser: Parser) -> None:
     add_baseline(parser)
     add_one_server(parser)
     add_workloads(parser, orders.WORKLOADS, "query,put,get")
-    parser.add_argument("--connections", type=positive, default=4000, metavar="N", help="the most unfinished operations (default: %(default)s)")
+    parser.add_argument("--connections", type=positive, default=1000, metavar="N", help="the most unfinished operations (default: %(default)s)")
     parser.add_argument("--attempts", type=positive, default=10, metavar="N", help="attempts of each operation (default: %(default)s)")
     add_partitions(parser)
-    add_servers(parser, warmup=240)
+    add_servers(parser, warmup=180)
     add_rounds(parser, 4, 10, "length of a burst; the rounds follow a first burst")
 
 
@@ -55,7 +56,7 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
     measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), 1 + options.rounds)
     setup = (
         f"Measured on {cluster(options)}, with items of 1 KB. Capacity is the rate of a few clients for {options.seconds / 3:.1f} s before each burst. "
-        f"A burst offers {BURST_LOAD} times capacity for {options.seconds:g} s, but the generator sends less while {options.connections:,} operations are unfinished, or while it lacks CPU. "
+        f"A burst offers {BURST_LOAD} times capacity for {options.seconds:g} s, but the generator sends less while {options.connections:,} operations are unfinished, or while it lacks CPU. Their connections are already open. "
         f"\"Sent\" counts the operations that it started, and \"attempts\" includes their retries. An operation has up to {options.attempts} attempts, which time out after {TIMEOUT_SECONDS} s, "
         f"and counts as goodput however long it took. Recovery is the time until the servers serve {BASE_LOAD:.0%} of capacity without throttling or errors."
     )
@@ -70,7 +71,7 @@ def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, 
         loads = {
             each.title: (
                 stack.enter_context(each.load(stator, options.items)),
-                stack.enter_context(Load(stator.endpoint(), each.request, options.connections, options.items, attempts=options.attempts, timeout_seconds=TIMEOUT_SECONDS)),
+                stack.enter_context(Load(stator.endpoint(), each.request, options.connections, options.items, attempts=options.attempts, timeout_seconds=TIMEOUT_SECONDS, own_session=True)),
             )
             for each in workloads
         }
@@ -84,6 +85,7 @@ def burst(release: str, steady: Load, load: Load, seconds: float) -> method.Figu
     method.require_success([sample], "measuring the capacity")
     capacity = sample.per_second
     progress(f"Offering {BURST_LOAD} times the capacity of {capacity:,.0f} per second to {release}")
+    load.run(seconds / 10)  # Opens every connection.
     load.run(seconds / 5, BASE_LOAD * capacity)
     load.start(BURST_LOAD * capacity)
     time.sleep(seconds)
@@ -113,4 +115,5 @@ def await_recovery(load: Load, rate: float) -> float:
         if sample.per_second >= RECOVERED_SHARE * rate and not (sample.throttled or sample.timeouts or sample.faults):
             return round(elapsed)
         elapsed += sample.seconds
+        progress(f"Recovering: {sample.succeeded} served, {sample.throttled} throttled, {sample.timeouts} timed out, {sample.faults} errors; the generator used {sample.generator_cpu / sample.seconds:.1f} cores")
     raise BenchmarkError(f"the servers did not recover from a burst within {RECOVERY_SECONDS_MAX} s")

@@ -20,7 +20,7 @@ from harness.options import (
     cluster,
     seconds,
 )
-from harness.processes import progress
+from harness.processes import BenchmarkError, progress
 from harness.results import Table, comparison_table
 from harness.stator import Stator
 
@@ -33,9 +33,9 @@ def add_options(parser: Parser) -> None:
     add("--servers", type=int, choices=[6, 9], default=6, help="servers in the end (default: %(default)s)")
     add("--seconds", type=seconds, default=30, help="length of each measurement, with and without load (default: %(default)s)")
     add("--quiet-seconds", type=seconds, default=130, help="the balancer has finished once it has run no job for this long (default: %(default)s)")
-    add_rate(parser, 300, "puts")
+    add_rate(parser, 90, "puts")
     add_partitions(parser)
-    add_servers(parser, warmup=120)
+    add_servers(parser, warmup=60)
 
 
 def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
@@ -97,6 +97,8 @@ def server_costs(options: Options, stator: Stator) -> method.Figures:
         loaded = cores()
         samples = [each.pause() for each in loads]
     method.require_success(samples, f"puts on {len(loaded)} servers")
+    if any(each.skipped for each in samples):
+        raise BenchmarkError(f"{len(loaded)} servers did not serve {options.rate} puts per second; lower --rate")
     time.sleep(options.seconds / 10)
     idle = cores()
     above_idle = [a - b for a, b in zip(loaded, idle, strict=True)]

@@ -289,7 +289,8 @@ static void check_deadlines(int64_t now) {
   for (struct client *client = clients; client < clients + client_count; client++) {
     if (client->state == IDLE || client->deadline_micros > now) continue;
     if (client->state == SENT) {
-      disconnect(client->connection, true);
+      receive(client->connection, false); /* A response that this thread has not read yet is no timeout. */
+      if (client->state == SENT) disconnect(client->connection, true);
     } else {
       start_attempt(client);
       flush(client->connection);

@@ -47,7 +47,8 @@ class MistakeRunTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void undoingAWrongSettingOrADowngradeLosesNothing(boolean servers) {
-    undoInEveryScope(servers, kinds(kind -> !DIRECTORY_MISTAKES.contains(kind) && !kind.needsKeys()));
+    undoInEveryScope(
+        servers, kinds(kind -> !DIRECTORY_MISTAKES.contains(kind) && !kind.needsKeys()));
   }
 
   private static List<MistakeKind> kinds(Predicate<MistakeKind> selected) {
