@@ -3,6 +3,7 @@ package dev.stator.chaos;
 import dev.stator.admin.AdminException;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.workload.DynamoStore;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.JobSpec.Split;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /** Scenarios that expose planted split bugs. Clients run concurrently in all but the last. */
@@ -26,6 +28,8 @@ final class SplitBugScenarios {
   private static final Duration ANSWERS_LOST = Duration.ofSeconds(3);
 
   private static final int SPLITS_PER_ROUND = 3;
+  private static final int INDEXED_SPLITS_PER_ROUND = 6;
+  private static final int INDEXED_ROWS_SAMPLED = 100;
   private static final int SLOW_KILOBITS = 1024;
 
   private final ClusterUnderTest cluster;
@@ -102,29 +106,40 @@ final class SplitBugScenarios {
     }
     Thread.sleep(CALLS_GO_OUT);
     for (var key : keys) {
-      var row = cluster.rowOf(key);
-      var partition = cluster.admin().image().partitionOf(row);
-      if (partition != null && !partition.start().equals(row)) {
-        split(new Split(partition.partitionId(), row, 0));
-      }
+      splitAt(cluster.rowOf(key));
     }
     Thread.sleep(ANSWERS_LOST);
     driver.heal();
   }
 
-  /** Splits the indexed table while slow links keep changes waiting for its global indexes. */
+  /**
+   * Splits the indexed table while slow links keep changes waiting for its global indexes. The keys
+   * ascend in small steps, so that each child inherits most of the items and of the changes.
+   */
   void withQueuedIndexChanges() throws IOException {
     slowLinks();
-    atRandomKeys(ClusterUnderTest.INDEXED);
+    var rows = new TreeSet<Bytes>();
+    for (int i = 0; i < INDEXED_ROWS_SAMPLED; i++) {
+      rows.add(cluster.anyRow(ClusterUnderTest.INDEXED, random));
+    }
+    var last = cluster.admin().image().partitionOf(rows.last());
+    if (last != null) {
+      rows.tailSet(last.start(), /* inclusive= */ false).stream()
+          .limit(INDEXED_SPLITS_PER_ROUND)
+          .forEach(this::splitAt);
+    }
   }
 
   void atRandomKeys(String table) {
     for (int i = 0; i < SPLITS_PER_ROUND; i++) {
-      var row = cluster.anyRow(table, random);
-      var partition = cluster.admin().image().partitionOf(row);
-      if (partition != null && !partition.start().equals(row)) {
-        split(new Split(partition.partitionId(), row, 0));
-      }
+      splitAt(cluster.anyRow(table, random));
+    }
+  }
+
+  private void splitAt(Bytes row) {
+    var partition = cluster.admin().image().partitionOf(row);
+    if (partition != null && !partition.start().equals(row)) {
+      split(new Split(partition.partitionId(), row, 0));
     }
   }
 
