@@ -3,7 +3,7 @@
 Each round measures the capacity with a few clients, offers half of it, then three times as much on up to 1,000 connections,
 and then half again. An attempt times out after 2 s, and clients retry as the AWS SDKs do, but without a retry quota.
 The first burst of each workload is reported separately: it runs code that is not compiled yet.
-The connections are opened before it. With TLS and several thousand of them, the generator's one thread cannot keep up with the handshakes.
+The connections are opened before it.
 Uses the main configuration, and takes about 12 minutes. This compares two builds' web servers in about five:
 
   compare overload --one-server --no-secure --workloads query --warmup 30 --baseline DIR
