@@ -5,12 +5,12 @@ join under load, and the balancer moves replicas to them with its default settin
 """
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 
 from harness import method, orders
 from harness.builds import Build
-from harness.load import Load
+from harness.load import Load, Sample
 from harness.options import (
     Options,
     Parser,
@@ -45,17 +45,25 @@ def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
         with offer_puts(options, stator) as loads:
             started = time.monotonic()
             stator.add_servers(options.servers - 3)
+            starting = [load.report() for load in loads]
+            progress(f"While the servers started, {describe_puts(starting)}")
             finished = await_balancer(stator, options.quiet_seconds)
             moving = [load.pause() for load in loads]
         after = server_costs(options, stator)
-    failed, due = sum(each.failed + each.skipped for each in moving), sum(each.started + each.skipped for each in moving)
     conditions = (
         f"One run, which starts with {cluster(options)} and {options.items:,} items of 1 KB. All servers share one machine, so the table shows each server's work, and not more throughput. "
         f"Clients offer {options.rate} puts per second in total, in equal parts to all servers. CPU is the mean of {options.seconds:g} s, without JIT compilation. "
-        f"The balancer's last job ended {finished - started:.0f} s after the new servers were started. Until {options.quiet_seconds:g} s after that, clients used the first three servers: "
-        f"{failed:,} of {due:,} puts failed after 10 attempts or were not sent, and the slowest took {max(each.longest_ms for each in moving):,.0f} ms."
+        f"The balancer's last job ended {finished - started:.0f} s after the new servers were started. Until {options.quiet_seconds:g} s after that, clients used the first three servers, "
+        f"over {3 * CLIENTS_PER_SERVER} connections that were already open. While the new servers started on the same cores, {describe_puts(starting)}. "
+        f"Once they were ready, and while replicas moved, {describe_puts(moving)}."
     )
     yield comparison_table("scale-out", conditions, method.by_measure({f"{options.servers} servers": [after], "3 servers": [before]}))
+
+
+def describe_puts(samples: Sequence[Sample]) -> str:
+    failed, skipped = sum(each.failed for each in samples), sum(each.skipped for each in samples)
+    due = skipped + sum(each.started for each in samples)
+    return f"the slowest of {due:,} puts took {max(each.longest_ms for each in samples):,.0f} ms, {failed:,} failed after 10 attempts and {skipped:,} were not sent"
 
 
 @contextmanager
@@ -64,7 +72,12 @@ def offer_puts(options: Options, stator: Stator) -> Iterator[list[Load]]:
     with ExitStack() as stack:
         loads = [stack.enter_context(Load(stator.endpoint([server]), PUT.request, CLIENTS_PER_SERVER, options.items)) for server in range(len(stator.ports))]
         for load in loads:
+            load.run(1)  # Opens every connection, so that TLS handshakes do not prolong a pause.
+        for load in loads:
             load.start(options.rate / len(loads))
+        time.sleep(options.seconds / 3)
+        for load in loads:
+            load.report()  # Discards the requests that waited for flushes and compilation after the full load.
         yield loads
 
 
