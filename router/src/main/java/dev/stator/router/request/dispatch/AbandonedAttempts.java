@@ -6,6 +6,7 @@ import dev.stator.router.security.auth.SigningTime;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,12 @@ final class AbandonedAttempts {
   /** Deduplication covers a wait of 20 seconds. The rest allows for a client clock that leads. */
   private static final long AGE_SECONDS_MAX = 10;
 
-  /** An earlier date is a placeholder, because no request waits from before the router's start. */
-  private final long earliestSeconds = nowSeconds() - TimeUnit.DAYS.toSeconds(1);
+  private static final long PLACEHOLDER_AGE_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+  private final LongSupplier wallMillis;
+  private final LongSupplier monotonicNanos;
+  private final long startSeconds;
+  private final long startNanos;
 
   private record ParsedDate(@Nullable String text, long seconds) {}
 
@@ -30,14 +35,20 @@ final class AbandonedAttempts {
 
   private volatile BooleanSupplier followsLongPause = () -> false;
 
+  AbandonedAttempts(LongSupplier wallMillis, LongSupplier monotonicNanos) {
+    this.wallMillis = wallMillis;
+    this.monotonicNanos = monotonicNanos;
+    this.startSeconds = nowSeconds();
+    this.startNanos = monotonicNanos.getAsLong();
+  }
+
   void watchPauses(BooleanSupplier followsLongPause) {
     this.followsLongPause = followsLongPause;
   }
 
   void check(ApiRequest request) {
     long signedSeconds = secondsOf(request.header("x-amz-date"));
-    if (Math.abs(nowSeconds() - signedSeconds) <= AGE_SECONDS_MAX
-        || signedSeconds < earliestSeconds) {
+    if (Math.abs(nowSeconds() - signedSeconds) <= AGE_SECONDS_MAX || isPlaceholder(signedSeconds)) {
       return;
     }
     if (followsLongPause.getAsBoolean()) {
@@ -52,6 +63,16 @@ final class AbandonedAttempts {
     }
   }
 
+  /**
+   * No request waits from long before the router's start. The earlier of two estimates of that
+   * start counts: the wall clock may have been ahead then, and a suspend stops the monotonic clock.
+   */
+  private boolean isPlaceholder(long signedSeconds) {
+    long uptimeSeconds = TimeUnit.NANOSECONDS.toSeconds(monotonicNanos.getAsLong() - startNanos);
+    long earliestStart = Math.min(startSeconds, nowSeconds() - uptimeSeconds);
+    return signedSeconds < earliestStart - PLACEHOLDER_AGE_SECONDS;
+  }
+
   private long secondsOf(@Nullable String date) {
     var parsed = lastDate;
     if (!Objects.equals(parsed.text(), date)) {
@@ -61,7 +82,7 @@ final class AbandonedAttempts {
     return parsed.seconds();
   }
 
-  private static long nowSeconds() {
-    return System.currentTimeMillis() / 1_000;
+  private long nowSeconds() {
+    return wallMillis.getAsLong() / 1_000;
   }
 }

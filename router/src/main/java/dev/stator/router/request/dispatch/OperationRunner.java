@@ -70,7 +70,8 @@ public final class OperationRunner {
   private final RequestReporter reporter;
   private final IdentityHashMap<Catalogue.Entry, AuditedOperation> audited =
       new IdentityHashMap<>();
-  private final AbandonedAttempts abandoned = new AbandonedAttempts();
+  private final AbandonedAttempts abandoned =
+      new AbandonedAttempts(System::currentTimeMillis, System::nanoTime);
   private final ThrottledCalls throttledCalls = new ThrottledCalls();
   private final StrictMode.Cached strictMode = new StrictMode.Cached();
   private final LongAdder inFlight = new LongAdder();
