@@ -120,6 +120,14 @@ int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *lock, con
   return pthread_cond_clockwait(condition, lock, until->tv_sec > WALL_SECONDS_MIN ? CLOCK_REALTIME : CLOCK_MONOTONIC, until);
 }
 
+/* These tests cut no power, and a simulated day would otherwise wait for thousands of fsyncs. */
+int fsync(int file) {
+  (void) file;
+  return 0;
+}
+
+int fdatasync(int file) { return fsync(file); }
+
 static void trace(const char *path) {
   if (trace_part && strstr(path, trace_part)) {
     struct iovec line[] = {{(char *) path, strlen(path)}, {"\n", 1}};

@@ -1,5 +1,6 @@
 package dev.stator.api.aging;
 
+import dev.stator.testing.ProductionJvm;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Slow
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @Isolated("its server needs all cores")
+@ProductionJvm
 class LongAgingTest {
   @TempDir Path directory;
 
