@@ -2,7 +2,7 @@
 #   docker build -f deploy/docker/Dockerfile -t stator -t stator:0.5.0 .
 
 # Needs JDK 25 and Maven.
-ARG BUILD_IMAGE=maven:3.9.16-eclipse-temurin-25
+ARG BUILD_IMAGE=maven:3.10.3-eclipse-temurin-25
 # Needs glibc, libstdc++, Bash, coreutils, grep and sed. The distribution brings its own Java runtime.
 ARG BASE_IMAGE=debian:13.6-slim
 

@@ -6,7 +6,7 @@ runs:
     - shell: bash
       run: |
         apt-get update -q
-        apt-get install -y -q --no-install-recommends bzip2 procps python3 xz-utils
+        apt-get install -y -q --no-install-recommends bzip2 procps python3 unzip xz-utils
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
     - uses: actions/setup-java@v5
       with:
@@ -14,7 +14,7 @@ runs:
         java-version: "25"
     - uses: actions/setup-node@v6
       with:
-        node-version: "20"
+        node-version: "26"
     - uses: mamba-org/setup-micromamba@v2
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

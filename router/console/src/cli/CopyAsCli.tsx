@@ -27,7 +27,7 @@ export function CopyAsCli({ service, operation, request }: CopyAsCliProps): JSX.
     const endpoint = new URL('.', location.href).href.replace(/\/$/, '');
     return [request]
       .flat()
-      .map((each: object) => cliCommand({ service, operation, request: each, endpoint, region }))
+      .map((each) => cliCommand({ service, operation, request: each, endpoint, region }))
       .join('\n');
   };
   return <CopyButton label={LABEL} text={commands} />;

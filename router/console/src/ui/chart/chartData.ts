@@ -31,7 +31,7 @@ export function seriesColor(index: number): string {
 
 /** The last value that is not a gap. */
 export function latestValue(series: ChartSeries): number | undefined {
-  return series.values.findLast((value) => value !== null) ?? undefined;
+  return series.values.findLast((value) => value !== null);
 }
 
 /** The value to show as the present one. It skips a short gap, because the newest reports may be late. */

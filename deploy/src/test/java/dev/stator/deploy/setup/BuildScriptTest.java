@@ -24,9 +24,9 @@ class BuildScriptTest extends ScriptFixture {
 
   @ParameterizedTest
   @CsvSource({
-    "Apache Maven 3.6.3, wrapper",
-    "Apache Maven 3.8.6, wrapper",
-    "Apache Maven 3.8.7, installed",
+    "Apache Maven 3.8.7, wrapper",
+    "Apache Maven 3.9.16, wrapper",
+    "Apache Maven 3.10.3, installed",
     "Apache Maven 3.10.0 (abc), installed",
     "Apache Maven 4.0.0-rc-5, installed",
     "Unable to load cache item, wrapper"
@@ -101,7 +101,7 @@ class BuildScriptTest extends ScriptFixture {
   }
 
   private String runTests(String arguments) throws IOException {
-    maven("Apache Maven 3.9.0");
+    maven("Apache Maven 3.10.0");
     program("deploy/bin/stator", ":");
     write(".ci/test-summary.awk", "");
     return run("bash build " + arguments, 0);
