@@ -54,21 +54,23 @@
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <tls-channel.version>0.10.1</tls-channel.version>
-    <awssdk.version>2.35.0</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <!-- For the enhanced client and the Kinesis Client Library, which only tests use. -->
+    <awssdk-tests.version>2.59.7</awssdk-tests.version>
     <axe.version>4.11.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <pcollections.version>5.0.0</pcollections.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <dax-client.version>2.0.10</dax-client.version>
     <dax-client-v1.version>1.0.230341.0</dax-client-v1.version>
     <dax-client-v1.awssdk.version>1.12.797</dax-client-v1.awssdk.version>
     <datasketches.version>9.1.0</datasketches.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <flink.version>1.20.5</flink.version>
     <flink-connector.version>4.3.0-1.19</flink-connector.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -76,25 +78,25 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <event-ruler.version>2.1.0</event-ruler.version>
     <quartz.version>2.5.2</quartz.version>
-    <ion.version>1.12.1</ion.version>
+    <ion.version>1.12.3</ion.version>
     <jackson-annotations.version>2.23</jackson-annotations.version>
     <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.15</jacoco.version>
-    <jline.version>4.7.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <lucene.version>10.6.1</lucene.version>
     <lz4.version>1.17.1</lz4.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The code that protoc 4.37 generates fails -Xlint:fallthrough. A newer runtime accepts older code. -->
     <protoc.version>4.36.2</protoc.version>
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -241,7 +243,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
             <environmentVariables><STATOR_MEMORY>small</STATOR_MEMORY></environmentVariables>
@@ -259,7 +261,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -270,7 +272,7 @@
                   <version>[25,)</version>
                   <message>Stator needs JDK 25. Run ./build, which finds one, or set JAVA_HOME to a JDK 25.</message>
                 </requireJavaVersion>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10.0,)</version></requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
                 <!-- Fails if a library is older than another requires. Raise its version in dependencyManagement. -->
                 <requireUpperBoundDeps/>

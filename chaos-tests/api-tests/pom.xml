@@ -18,7 +18,10 @@
     <dependency><groupId>dev.stator</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
     <!-- Only for its lists of operations. -->
     <dependency><groupId>dev.stator</groupId><artifactId>router</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>dynamodb-enhanced</artifactId><version>${awssdk.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb-enhanced</artifactId><version>${awssdk-tests.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-sdk</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-testcontainers</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId><version>${awssdk.version}</version><scope>test</scope></dependency>
@@ -34,10 +37,6 @@
     </dependency>
     <dependency>
       <groupId>com.amazonaws</groupId><artifactId>aws-java-sdk-dynamodb</artifactId><version>${dax-client-v1.awssdk.version}</version><scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>commons-logging</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
     </dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version><scope>test</scope></dependency>

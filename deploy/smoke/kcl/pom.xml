@@ -11,6 +11,7 @@
   <artifactId>smoke-kcl</artifactId>
   <name>Stator smoke-kcl</name>
   <description>Reads a stream with the Kinesis Client Library</description>
+  <properties><awssdk.version>${awssdk-tests.version}</awssdk.version></properties>
   <dependencyManagement>
     <dependencies>
       <!-- The parent sets the version of some SDK modules, and all of them must have the same one. -->

@@ -160,12 +160,15 @@ class LocalClusterTest {
           fsynced.stream().filter(file -> file.startsWith(durableLog) && isSegment(file)).count()
               >= PUTS,
           fsynced::toString);
-      // Ratis fsyncs a new segment and a new configuration after each election.
+      // Ratis fsyncs the founders, and a new segment and configuration after each election.
       var remaining = fsynced.stream().filter(file -> file.startsWith(temporary.path())).toList();
       assertTrue(
           remaining.size() < PUTS
               && remaining.stream()
-                  .allMatch(file -> isSegment(file) || file.endsWith("raft-meta.conf.tmp")),
+                  .allMatch(file ->
+                      isSegment(file)
+                          || file.endsWith("raft-meta.conf.tmp")
+                          || file.endsWith("raft-meta.bootstrap.tmp")),
           remaining::toString);
       try (var files = Files.walk(temporary.path())) {
         var names = files.map(file -> file.getFileName().toString()).toList();

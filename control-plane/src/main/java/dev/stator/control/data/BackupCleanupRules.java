@@ -105,6 +105,6 @@ final class BackupCleanupRules {
                 "Delete those that you do not need with 'stator backup delete'. To let them all expire, remove the schedule and add it again."));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 }

@@ -63,7 +63,7 @@ final class CoverageRules {
               storeAdvice
                   + "Enable it with 'aws dynamodb update-continuous-backups'. The setting pitr.default-days applies only to new tables."));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 
   private static boolean isForDevelopment(ClusterImage image) {

@@ -64,6 +64,6 @@ final class OptionsFile {
         }
       }
     }
-    return words;
+    return List.copyOf(words);
   }
 }

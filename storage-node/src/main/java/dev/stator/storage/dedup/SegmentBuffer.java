@@ -53,6 +53,7 @@ record SegmentBuffer(LongBuffer longs, Runnable free) {
       for (long written = 0; written < bytes; ) {
         written += channel.write(zeros.clear().limit((int) Math.min(ZEROS_BYTES, bytes - written)));
       }
+      @SuppressWarnings("MustBeClosedChecker") // closed with the buffer
       var arena = Arena.ofShared();
       var mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, bytes, arena);
       return new SegmentBuffer(

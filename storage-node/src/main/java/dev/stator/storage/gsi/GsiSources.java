@@ -159,7 +159,7 @@ final class GsiSources {
         more = start.compareTo(range.start()) > 0 && cursor.previous();
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private static boolean covers(KeyRange range, KeyRange part) {

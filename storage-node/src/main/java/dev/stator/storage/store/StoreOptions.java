@@ -199,6 +199,7 @@ final class StoreOptions implements AutoCloseable {
    */
   private BlockBasedTableConfig tableFormat(StoreResources resources) {
     return new BlockBasedTableConfig()
+        .setFormatVersion(7) // the newest that the last release can read after a rollback
         .setBlockCache(resources.blockCache())
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setPartitionFilters(true)

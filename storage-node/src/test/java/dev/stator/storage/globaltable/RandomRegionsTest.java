@@ -263,7 +263,7 @@ class RandomRegionsTest {
       }
     }
     assertEquals(List.of(), readFeed(region), "echo");
-    return again;
+    return List.copyOf(again);
   }
 
   /**

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /** The {@code stator local --secure} process that the tests of permissions share. */
 public final class SecureServer implements AutoCloseable {
@@ -16,7 +16,7 @@ public final class SecureServer implements AutoCloseable {
 
   private final LocalStator stator = LocalStator.secure("--dax-port", "0");
   private final SdkHttpClient http =
-      ApacheHttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build();
+      Apache5HttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build();
   private final Caller admin =
       new Caller(
           http,

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /** {@code stator cluster verify --regions} on secure regions, while changes are in flight. */
 @Soak
@@ -32,7 +32,7 @@ class VerifyRegionsAccessTest {
     try (var stator =
             LocalStator.secure("--regions=us-east-1,eu-west-1", "--region-round-trip=80ms");
         var http =
-            ApacheHttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build()) {
+            Apache5HttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build()) {
       var credentials = AwsBasicCredentials.create(stator.accessKeyId(), stator.secretAccessKey());
       var admin = new Caller(http, stator.endpoint(), credentials);
       createGlobalTable(admin);

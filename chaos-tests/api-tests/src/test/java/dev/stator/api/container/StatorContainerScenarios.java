@@ -21,7 +21,7 @@ import org.testcontainers.containers.Network;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -164,7 +164,7 @@ final class StatorContainerScenarios {
   }
 
   private static DynamoDbClient client(StatorContainer stator, String secret) {
-    var http = ApacheHttpClient.builder();
+    var http = Apache5HttpClient.builder();
     if (stator.getEndpoint().getScheme().equals("https")) {
       http.tlsTrustManagersProvider(stator::getTrustManagers);
     }

@@ -15,7 +15,7 @@ import java.util.Base64;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.waiters.WaiterOverrideConfiguration;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -61,7 +61,7 @@ final class SecureRegion implements AutoCloseable {
             .region(Region.of(name))
             .credentialsProvider(StaticCredentialsProvider.create(credentials))
             .httpClientBuilder(
-                ApacheHttpClient.builder().tlsTrustManagersProvider(server::trustManagers))
+                Apache5HttpClient.builder().tlsTrustManagersProvider(server::trustManagers))
             .build();
   }
 

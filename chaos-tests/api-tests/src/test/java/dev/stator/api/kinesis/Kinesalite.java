@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
@@ -33,7 +33,7 @@ public final class Kinesalite implements AutoCloseable {
     System.setProperty("aws.cborEnabled", "false");
     client =
         KinesisClient.builder()
-            .httpClientBuilder(ApacheHttpClient.builder())
+            .httpClientBuilder(Apache5HttpClient.builder())
             .endpointOverride(endpoint)
             .region(Region.US_EAST_1)
             .credentialsProvider(() -> AwsBasicCredentials.create("test", "test"))

@@ -22,7 +22,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -60,7 +60,7 @@ final class SdkWriter implements ExecutionInterceptor {
   }
 
   private static DynamoDbClient connect(URI endpoint) throws IOException, GeneralSecurityException {
-    var http = ApacheHttpClient.builder();
+    var http = Apache5HttpClient.builder();
     var builder =
         DynamoDbClient.builder()
             .endpointOverride(endpoint)

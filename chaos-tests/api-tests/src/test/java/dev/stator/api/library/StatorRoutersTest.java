@@ -31,7 +31,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.nio.netty.NettyNioAsyncHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
@@ -200,8 +200,8 @@ class StatorRoutersTest {
         .build();
   }
 
-  private static ApacheHttpClient.Builder apache() {
-    return ApacheHttpClient.builder()
+  private static Apache5HttpClient.Builder apache() {
+    return Apache5HttpClient.builder()
         .connectionTimeout(Await.TIMEOUT)
         .tlsTrustManagersProvider(cluster::trustManagers);
   }

@@ -15,7 +15,7 @@ import java.security.KeyStore;
 import java.util.List;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /** A secure server that trusts one issuer, and its clients. */
 final class WebIdentityServer implements AutoCloseable {
@@ -28,7 +28,7 @@ final class WebIdentityServer implements AutoCloseable {
 
   WebIdentityServer(ProcessBuilder command) {
     stator = LocalStator.start(command);
-    http = ApacheHttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build();
+    http = Apache5HttpClient.builder().tlsTrustManagersProvider(stator::trustManagers).build();
   }
 
   /** Prepares a server with the options that the chart uses. */

@@ -180,7 +180,7 @@ public final class PartitionModel {
     if (!merging.frozen()) {
       expireRequests();
     }
-    return outcomes;
+    return List.copyOf(outcomes);
   }
 
   private void beginEntry(long physicalMillis) {

@@ -159,7 +159,7 @@ public final class ImportCommand implements Callable<Integer> {
           "--create takes a partition key and an optional sort key.",
           "For example: --create artist,year:N");
     }
-    return keys;
+    return List.copyOf(keys);
   }
 
   private void requireKeys(TableSchema schema, List<KeyAttribute> keys) {

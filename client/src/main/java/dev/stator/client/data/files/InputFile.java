@@ -66,7 +66,7 @@ record InputFile(@Nullable Path path, long bytes, @Nullable Long expectedItems) 
     if (exports.size() == 1) {
       var inputs = ofExport(exports.getFirst());
       reportUnlisted(argument, files, inputs, notes);
-      return inputs;
+      return List.copyOf(inputs);
     }
     if (files.isEmpty()) {
       throw new CommandFailure(
@@ -76,7 +76,7 @@ record InputFile(@Nullable Path path, long bytes, @Nullable Long expectedItems) 
     for (var file : files) {
       inputs.add(of(file, null));
     }
-    return inputs;
+    return List.copyOf(inputs);
   }
 
   private static void reportUnlisted(

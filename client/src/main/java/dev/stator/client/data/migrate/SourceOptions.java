@@ -18,7 +18,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 
 /**
@@ -95,7 +95,7 @@ final class SourceOptions {
   <C, B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>> B configure(
       B builder, HostPort address, int connections) {
     var http =
-        ApacheHttpClient.builder()
+        Apache5HttpClient.builder()
             .maxConnections(connections)
             .connectionTimeout(ConnectTimeout.get());
     if (address.tls()) {

@@ -53,21 +53,19 @@ final class StatementRunner {
 
   private boolean execute(Statement statement, OutputFormat format) throws IOException {
     var result = new PagedResult(client, statement, pager, out);
-    switch (firstResponse(statement, result.limit())) {
+    return switch (firstResponse(statement, result.limit())) {
       case SqlClient.Rejected rejected -> {
         printError(statement, rejected);
         Hints.forError(statement, rejected.code(), client::tableNames).ifPresent(this::printHint);
-        return false;
+        yield false;
       }
       case SqlClient.Page page when page.items().isEmpty() && !statement.isReadOnly() -> {
         out.write(format == OutputFormat.TABLE ? "OK\n" : "");
         out.flush();
-        return true;
+        yield true;
       }
-      case SqlClient.Page page -> {
-        return print(statement, result, page, format);
-      }
-    }
+      case SqlClient.Page page -> print(statement, result, page, format);
+    };
   }
 
   private SqlClient.Response firstResponse(Statement statement, int limit) {

@@ -5,6 +5,7 @@ import dev.stator.admin.AdminException;
 import dev.stator.client.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +133,6 @@ final class VolumeReplacer {
       }
       named.get().path("values").forEach(value -> machines.add(value.asText()));
     }
-    return machines;
+    return Collections.unmodifiableSet(machines);
   }
 }

@@ -58,6 +58,6 @@ final class TopSource implements Supplier<TopSnapshot> {
         .schema()
         .globalIndexes()
         .forEach(index -> keys.addAll(reader.hotKeys(table, index.name(), KEY_PERIOD)));
-    return keys;
+    return List.copyOf(keys);
   }
 }

@@ -5,7 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 
 /** Points an AWS SDK client at one router. */
@@ -15,7 +15,7 @@ public final class SdkConnection {
   public static <C, B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>> B configure(
       B builder, HostPort endpoint, ClientSecurity security, int connections) {
     var http =
-        ApacheHttpClient.builder()
+        Apache5HttpClient.builder()
             .maxConnections(connections)
             .connectionTimeout(ConnectTimeout.get())
             .socketTimeout(Duration.ofSeconds(15));

@@ -31,7 +31,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.util.SdkAutoConstructList;
 import software.amazon.awssdk.core.util.SdkAutoConstructMap;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
@@ -92,7 +92,7 @@ final class FakeServer implements AutoCloseable {
 
   <C, B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>> C connect(B builder) {
     return builder
-        .httpClientBuilder(ApacheHttpClient.builder())
+        .httpClientBuilder(Apache5HttpClient.builder())
         .endpointOverride(URI.create(url()))
         .region(Region.US_EAST_1)
         .credentialsProvider(() -> AwsBasicCredentials.create("test", "test"))

@@ -40,7 +40,8 @@ class TargetOptionsTest {
             DynamoDbEndpointProvider.defaultProvider()
                 .resolveEndpoint(p -> p.region(region).useFips(fips).useDualStack(dualStack))
                 .join()
-                .url()
+                .endpointUrl()
+                .toUri()
                 .toString();
         assertEquals(region, AwsEndpoint.signingRegion(null, HostPort.parse(url)), url);
       }

@@ -56,6 +56,6 @@ public final class StartupSettingsReconciler implements Reconciler {
     var changes = new ArrayList<PropertyChange>();
     recorded.keySet().forEach(key -> changes.add(PropertyChange.remove(key)));
     values.forEach((key, value) -> changes.add(PropertyChange.put(key, value)));
-    return changes;
+    return List.copyOf(changes);
   }
 }

@@ -101,7 +101,7 @@ record RestoreOverview(SavedMetadata metadata, Set<String> tableKeys, RestoreReq
               + Figures.count(settings.size())
               + " tables.");
     }
-    return notes;
+    return List.copyOf(notes);
   }
 
   private Stream<SavedMetadata.Table> tables() {

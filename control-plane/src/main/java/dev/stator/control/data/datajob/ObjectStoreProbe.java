@@ -115,7 +115,7 @@ public final class ObjectStoreProbe {
       if (incompleteListings) {
         defects.add(INCOMPLETE_LISTINGS);
       }
-      return defects;
+      return List.copyOf(defects);
     }
     return List.of(
         OBJECT_STORE.failure(

@@ -118,7 +118,7 @@ public final class HeatStore {
     if (item != null && (order.global() || key.get(collection.length()) == Keyspace.FAMILY_BASE)) {
       keys.add(new HotKey(table.tableId(), order.number(), HotKey.Kind.THROTTLED_KEY, item, 0));
     }
-    return keys;
+    return List.copyOf(keys);
   }
 
   /** Returns the recent measurements of the nodes and ranges in a map. */

@@ -86,7 +86,7 @@ public record EncryptionReport(
     if (!status.allNodesReported() || status.mapVersion() < image.version()) {
       work.add("waiting for the reports of all storage nodes");
     }
-    return work;
+    return List.copyOf(work);
   }
 
   public List<String> pendingOnClusterKey() {

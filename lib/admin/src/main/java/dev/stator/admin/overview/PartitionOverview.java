@@ -83,6 +83,6 @@ public record PartitionOverview(
     if (status.indexLagMillis() > INDEX_LAG_MILLIS_MAX) {
       problems.add("Global index lag");
     }
-    return problems;
+    return List.copyOf(problems);
   }
 }

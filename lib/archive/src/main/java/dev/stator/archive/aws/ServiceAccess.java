@@ -20,7 +20,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /**
  * The credentials and certificate authorities with which a server calls an AWS-compatible service.
@@ -93,14 +93,14 @@ public record ServiceAccess(
     };
   }
 
-  public ApacheHttpClient.Builder httpClient() throws IOException {
+  public Apache5HttpClient.Builder httpClient() throws IOException {
     return httpClient(/* alsoSystemAuthorities= */ false);
   }
 
-  ApacheHttpClient.Builder httpClient(boolean alsoSystemAuthorities) throws IOException {
+  Apache5HttpClient.Builder httpClient(boolean alsoSystemAuthorities) throws IOException {
     var own = caFile.isEmpty() ? Authorities.SYSTEM : readAuthorities();
     var trusted = alsoSystemAuthorities && !caFile.isEmpty() ? own.plus(Authorities.SYSTEM) : own;
-    return ApacheHttpClient.builder()
+    return Apache5HttpClient.builder()
         .connectionTimeout(CONNECT_TIMEOUT)
         .socketTimeout(READ_TIMEOUT)
         .tlsTrustManagersProvider(trusted::managers);

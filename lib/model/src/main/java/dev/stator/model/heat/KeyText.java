@@ -39,7 +39,7 @@ public final class KeyText {
           };
       attributes.add(new Attribute(attribute.name(), attribute.type(), text));
     }
-    return attributes;
+    return List.copyOf(attributes);
   }
 
   /** See {@link #describe(List)}. */

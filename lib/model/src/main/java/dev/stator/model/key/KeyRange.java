@@ -75,6 +75,6 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
     if (that.end != null && (end == null || that.end.compareTo(end) < 0)) {
       rest.add(new KeyRange(that.end, end));
     }
-    return rest;
+    return List.copyOf(rest);
   }
 }

@@ -46,6 +46,6 @@ public record Window(long fromMillis, long toMillis) {
     if (toMillis > other.toMillis) {
       parts.add(new Window(other.toMillis + 1, toMillis));
     }
-    return parts;
+    return List.copyOf(parts);
   }
 }

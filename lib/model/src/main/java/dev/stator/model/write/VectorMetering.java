@@ -39,7 +39,7 @@ public final class VectorMetering {
         charges.add(new VectorBytes(index.id(), Math.max(BYTES_MIN, bytes)));
       }
     }
-    return charges;
+    return List.copyOf(charges);
   }
 
   /**

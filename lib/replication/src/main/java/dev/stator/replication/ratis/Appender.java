@@ -664,25 +664,23 @@ final class Appender extends LogAppenderBase {
     }
   }
 
-  /**
-   * Excludes a follower whose snapshot ends just before the leader's first entry. Ratis does not
-   * know the term of that position, and would request the same snapshot forever. This happens when
-   * a replica of a split's child is bootstrapped late.
-   */
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
     return progress.installsSnapshot()
-        || (super.shouldInstallSnapshot(hasSnapshot) && !logContinuesSnapshot());
+        || super.shouldInstallSnapshot(hasSnapshot)
+        || cannotCheckEntryZero();
   }
 
-  /** A snapshot has only committed entries, so the leader's first entry can follow it. */
-  private boolean logContinuesSnapshot() {
+  /**
+   * Ratis assumes that a follower has a snapshot at index 0 until it reports another. It would
+   * therefore send entry 1 without the term of a purged entry 0, which may conflict.
+   */
+  private boolean cannotCheckEntryZero() {
     var follower = getFollower();
-    long start = getRaftLog().getStartIndex();
-    return follower.hasAttemptedToInstallSnapshot()
-        && start > 0
-        && follower.getNextIndex() == start
-        && follower.getSnapshotIndex() == start - 1;
+    return follower.getNextIndex() == 1
+        && !follower.hasAttemptedToInstallSnapshot()
+        && getRaftLog().getStartIndex() == 1
+        && getPrevious(1) == null;
   }
 
   @Override

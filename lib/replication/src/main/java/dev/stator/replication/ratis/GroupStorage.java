@@ -164,6 +164,16 @@ final class GroupStorage implements RaftStorageMetadataFile {
     return votes;
   }
 
+  /** Returns the error that keeps Ratis from storing the voters, or null. */
+  @Nullable IOException votersWriteError() {
+    try {
+      state.requireRatisVotersWritable();
+      return null;
+    } catch (IOException failed) {
+      return failed;
+    }
+  }
+
   Path directory() {
     return state.group();
   }

@@ -551,8 +551,9 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     replica.roleChanged();
     replica.expireReads();
     if (!alive()) {
-      if (!closing) {
+      if (!closing && !stopped()) {
         stop(new Faults.ClosedByRatisException());
+        executor.execute(this::findCauseOfClosure);
       }
     } else if (!log.notices().isStopping()) {
       try {
@@ -561,6 +562,22 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
       } catch (IOException closed) {
         // The next check stops the replica.
       }
+    }
+  }
+
+  /**
+   * Ratis also closes a division if it cannot store the voters, and only logs why. A full disk must
+   * not look like a damaged log, which would be rebuilt.
+   */
+  private void findCauseOfClosure() {
+    try {
+      var cause = RatisStateMachine.of(log.division()).storage().votersWriteError();
+      if (cause != null && failure instanceof Faults.ClosedByRatisException) {
+        failure = cause;
+        LOG.error("group {}: this replica cannot write its voters", groupId, cause);
+      }
+    } catch (IOException gone) {
+      LOG.debug("group {} is closed", groupId, gone);
     }
   }
 

@@ -81,7 +81,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final LeaderResignation resignation;
   private final FollowerSnapshots snapshots;
   private final AtomicReference<@Nullable EntryCache> cache = new AtomicReference<>();
-  private final PollingBridge polling = new PollingBridge();
   private volatile @Nullable TermIndex flushed;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
 
@@ -150,7 +149,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   }
 
   void started() throws IOException {
-    polling.stopWriterPolling(log.division());
+    PollingBridge.stopWriterPolling(log.division());
     InlineReplyExecutor.install(log.division(), () -> Thread.currentThread().equals(logThread));
     CommitBridge.install(log.division());
     cache().segments().evictLoaded();
@@ -509,7 +508,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public void close() {
-    polling.closing();
     var opened = cache.get();
     if (opened != null) {
       opened.close();

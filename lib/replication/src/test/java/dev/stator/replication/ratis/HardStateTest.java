@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.replication.Faults;
 import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.testing.Await;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Term, vote and voters on a disk that is full. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -65,6 +68,36 @@ class HardStateTest {
     Files.deleteIfExists(file("raft-meta.new"));
     restart();
     assertEquals("second!", cluster.put("second").result());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aMemberThatCannotWriteItsVotersStopsWithTheCause() throws IOException {
+    Files.createDirectory(file("raft-meta.conf.tmp"));
+    var leader = cluster.awaitServing();
+    // The first entry of a term is a configuration.
+    cluster.log(leader).transferLeadership(ANY_TERM, leader.equals("n1") ? "n2" : "n1");
+    Await.until("it stops", () -> cluster.log("n1").status().fault().contains("Is a directory"));
+    assertTrue(Faults.isIoError(cluster.log("n1").failure()));
+    Files.delete(file("raft-meta.conf.tmp"));
+    restart();
+    assertEquals("second!", cluster.put("second").result());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "damaged"})
+  void aDamagedBootstrapFileOfRatisIsReplaced(String content) throws IOException {
+    var founders = cluster.peers();
+    cluster.stop("n2");
+    cluster.server("n1").remove(cluster.groupId());
+    cluster.stop("n1");
+    cluster.start(founders.getFirst(), founders);
+    cluster.stop("n1");
+    var before = Files.readAllBytes(file("raft-meta.bootstrap"));
+    Files.writeString(file("raft-meta.bootstrap"), content);
+    restart();
+    assertEquals(List.of("n1", "n2"), cluster.log("n1").status().voters());
+    assertArrayEquals(before, Files.readAllBytes(file("raft-meta.bootstrap")));
   }
 
   @Test

@@ -79,19 +79,22 @@ class IdleGroupTest {
   }
 
   private CompletableFuture<byte[]> forward(Peer to, int kind, byte[] request) throws IOException {
-    if (kind == PeerCalls.APPEND_ENTRIES) {
-      appends.incrementAndGet();
-      batchesSinceAppend.set(0);
-    } else if (kind == PeerCalls.REQUEST_VOTE) {
-      votes.incrementAndGet();
-    } else if (kind == PeerCalls.HEARTBEATS) {
-      if (mode == Batches.REFUSED) {
-        throw new IOException("requests of kind " + kind + " are not known here");
-      } else if (mode == Batches.UNANSWERED) {
-        return new CompletableFuture<>();
+    switch (kind) {
+      case PeerCalls.APPEND_ENTRIES -> {
+        appends.incrementAndGet();
+        batchesSinceAppend.set(0);
       }
-      batches.incrementAndGet();
-      batchesSinceAppend.incrementAndGet();
+      case PeerCalls.REQUEST_VOTE -> votes.incrementAndGet();
+      case PeerCalls.HEARTBEATS -> {
+        if (mode == Batches.REFUSED) {
+          throw new IOException("requests of kind " + kind + " are not known here");
+        } else if (mode == Batches.UNANSWERED) {
+          return new CompletableFuture<>();
+        }
+        batches.incrementAndGet();
+        batchesSinceAppend.incrementAndGet();
+      }
+      default -> {}
     }
     return CompletableFuture.completedFuture(
         client.call(to.raftAddress(), kind, request, () -> {}));

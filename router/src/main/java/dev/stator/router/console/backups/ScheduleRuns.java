@@ -77,7 +77,7 @@ record ScheduleRuns(List<Run> runs, int runCount, List<Backup> backups, int back
     // The remaining keys are those of named tables that do not exist.
     overdue.forEach(key -> runs.add(new Run(labels.label(key), State.MISSING, 0, 0, "")));
     runs.sort(Comparator.comparing(Run::state).thenComparing(Run::table));
-    return runs;
+    return List.copyOf(runs);
   }
 
   private static Run clusterRun(ClusterImage image, BackupSchedule schedule, boolean overdue) {

@@ -26,7 +26,7 @@ public final class LegacyConditions {
     }
     var read = new ArrayList<LegacyCondition>(conditions.size());
     conditions.forEach((attribute, members) -> read.add(read(attribute, (Members) members)));
-    return read;
+    return List.copyOf(read);
   }
 
   private static LegacyCondition read(String attribute, Members condition) {

@@ -5,6 +5,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.storage.gsi.DeferredQueue;
 import dev.stator.storage.row.StoredRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,6 @@ public record SourceRanges(long rangeEpoch, NavigableMap<Bytes, KeyRange> byStar
       var range = Objects.requireNonNull(byStart.floorEntry(row.baseRow())).getValue();
       groups.computeIfAbsent(range, _ -> new ArrayList<>()).add(row);
     }
-    return groups;
+    return Collections.unmodifiableMap(groups);
   }
 }

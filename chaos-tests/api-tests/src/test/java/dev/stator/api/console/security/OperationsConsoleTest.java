@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.http.apache.ApacheHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /** The pages for operators on a secure cluster that loses a node and its control plane's leader. */
 @InBrowser
@@ -167,7 +167,7 @@ class OperationsConsoleTest {
     var security = Objects.requireNonNull(cluster.securityDirectory());
     var key = security.adminCredentials();
     var trusted = LocalStator.trustManagers(security.caCertificate());
-    try (var http = ApacheHttpClient.builder().tlsTrustManagersProvider(() -> trusted).build()) {
+    try (var http = Apache5HttpClient.builder().tlsTrustManagersProvider(() -> trusted).build()) {
       var admin =
           new Caller(
               http, client.endpoint(), AwsBasicCredentials.create(key.accessKeyId(), key.secret()));

@@ -9,6 +9,7 @@ import dev.stator.model.settings.CapacitySettings;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ record EndpointPreparation(Routers routers, Consumer<String> progress) {
           "warning: the cluster's capacity.scale is %s, but the workload's scale is %s, so throttling will be wrong"
               .formatted(actual, wanted));
     }
-    return settings;
+    return Collections.unmodifiableMap(settings);
   }
 
   /** Waits for the first generator to create the tables, at most until the start. */

@@ -110,7 +110,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
                 context -> create(context, metadata, partition)));
       }
     }
-    return work;
+    return List.copyOf(work);
   }
 
   private List<NodeRecord> usable(Metadata metadata) {

@@ -100,7 +100,7 @@ public final class ChainReader {
       long versionMax = Math.max(cut, times.versionMax(link.last()));
       link.files().forEach(file -> files.add(file.withVersionMax(versionMax)));
     }
-    return files;
+    return List.copyOf(files);
   }
 
   private DataJobException archivedAhead(long millis, ChainHead reached, WriteTimes times)

@@ -120,7 +120,7 @@ public record Span(
     if (open || window.toMillis() > period.toMillis()) {
       parts.add(from(period.toMillis() + 1).withGapFrom(gapMillis));
     }
-    return parts;
+    return List.copyOf(parts);
   }
 
   /** Splits the span to exclude the skipped periods that overlap a period. */

@@ -167,6 +167,13 @@ public final class HardState {
     }
   }
 
+  /** Fails if Ratis cannot store the voters. Call only after Ratis has closed the replica. */
+  public synchronized void requireRatisVotersWritable() throws IOException {
+    if (!closed) {
+      copies.requireRatisVotersWritable();
+    }
+  }
+
   /** Ends all writes, because the directory may now be deleted or opened again. */
   public synchronized void close() {
     closed = true;

@@ -36,7 +36,7 @@ public record SegmentFile(Path path, long firstIndex, long lastIndex) {
       return List.of();
     }
     segments.sort(Comparator.comparingLong(SegmentFile::firstIndex));
-    return segments;
+    return List.copyOf(segments);
   }
 
   /** Returns the directory that holds a group's segments. */

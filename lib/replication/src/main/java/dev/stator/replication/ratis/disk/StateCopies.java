@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,11 +143,20 @@ final class StateCopies {
 
   /** Sets the voters that Ratis starts with. Ratis reads them only then. */
   void updateRatisVoters(ReplicaState state) throws IOException {
+    // Ratis writes this copy of the founders again, but refuses to open a group if it is damaged.
+    Files.deleteIfExists(vote.resolveSibling("raft-meta.bootstrap"));
     if (!state.voters().hasConfigurationEntry()) {
       Files.deleteIfExists(ratisVoters);
     } else if (update(ratisVoters, state.voters().toByteArray())) {
       LOG.info("Replaced the outdated or damaged file {}", ratisVoters);
     }
+  }
+
+  /** Writes the temporary file through which Ratis replaces its voters. */
+  void requireRatisVotersWritable() throws IOException {
+    var temporary = AtomicFileOutputStream.getTemporaryFile(ratisVoters.toFile()).toPath();
+    Files.write(temporary, new byte[1]);
+    Files.delete(temporary);
   }
 
   private boolean update(Path file, byte[] content) throws IOException {

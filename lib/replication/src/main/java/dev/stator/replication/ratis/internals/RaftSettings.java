@@ -44,7 +44,7 @@ public final class RaftSettings {
    * acknowledged write can be lost.
    *
    * <p>{@code append-entries.compose} is off for the same reason: while entries 5 to 8 are being
-   * written, a follower of Ratis 3.3.0 answers a request for 5 to 9 as if 9 were written with them.
+   * written, a follower of Ratis 3.3 answers a request for 5 to 9 as if 9 were written with them.
    * The leader then counts entry 9 as replicated to a follower that lacks it, and never resends it.
    */
   private static void durability(RaftProperties properties) {

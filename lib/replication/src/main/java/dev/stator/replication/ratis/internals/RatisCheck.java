@@ -7,7 +7,7 @@ import java.util.Properties;
 /** Refuses to start a Raft server with a Ratis or a JVM on which the bridge classes would fail. */
 public final class RatisCheck {
   /** The bridge classes depend on this release's behaviour. Decision 0007 says how to change it. */
-  private static final String VERSION = "3.3.0";
+  private static final String VERSION = "3.3.1";
 
   /** The jars that contain a {@link RatisField}. */
   private static final List<String> ARTIFACTS = List.of("ratis-server", "ratis-common");

@@ -1,6 +1,7 @@
 package dev.stator.replication.ratis.message;
 
 import dev.stator.replication.DiskNotice;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -136,6 +137,6 @@ public final class FollowerDisks {
         }
       }
     });
-    return notices;
+    return Collections.unmodifiableMap(notices);
   }
 }

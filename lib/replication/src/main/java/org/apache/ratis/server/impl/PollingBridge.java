@@ -15,17 +15,14 @@ import org.apache.ratis.util.AwaitForSignal;
  * wait on. Thread-safe.
  *
  * <p>The apply thread polls ten times a second, because Ratis loses a signal that arrives just
- * before the thread waits. The replacement remembers it. The log's writer polls once a second, only
- * to notice that the log is closed. It now polls after {@link #closing} and not before.
+ * before the thread waits. The replacement remembers it. The log's writer polls once a second,
+ * although every task and the closing of the log wake it.
  */
 public final class PollingBridge {
   /** No step depends on this timeout. */
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  private volatile boolean closing;
-  private volatile Runnable wakeWriter = () -> {};
+  private PollingBridge() {}
 
   /**
    * Call on the thread that starts the division, after its log is open and before its apply thread
@@ -41,24 +38,13 @@ public final class PollingBridge {
    * Call once, when the division has started. The writer already runs, but Ratis reads the
    * condition only under the queue's lock.
    */
-  public void stopWriterPolling(RaftServer.Division division) {
+  public static void stopWriterPolling(RaftServer.Division division) {
     var queue = RatisField.WORKER_QUEUE.get(RatisField.LOG_WORKER.get(division.getRaftLog()));
     var lock = (Lock) RatisField.QUEUE_LOCK.get(queue);
     var notEmpty = (Condition) RatisField.QUEUE_NOT_EMPTY.get(queue);
-    wakeWriter = () -> runLocked(lock, notEmpty::signalAll);
-    runLocked(lock, () -> RatisField.QUEUE_NOT_EMPTY.set(queue, new WriterCondition(notEmpty)));
-  }
-
-  /** Call before Ratis closes the log, which waits for the writer to end. */
-  public void closing() {
-    closing = true;
-    wakeWriter.run();
-  }
-
-  private static void runLocked(Lock lock, Runnable action) {
     lock.lock();
     try {
-      action.run();
+      RatisField.QUEUE_NOT_EMPTY.set(queue, new WriterCondition(notEmpty));
     } finally {
       lock.unlock();
     }
@@ -93,7 +79,7 @@ public final class PollingBridge {
   /**
    * Changes only the timeout, so a thread that still uses the original condition misses nothing.
    */
-  private final class WriterCondition implements Condition {
+  private static final class WriterCondition implements Condition {
     private final Condition original;
 
     WriterCondition(Condition original) {
@@ -103,7 +89,7 @@ public final class PollingBridge {
     @Override
     @SuppressWarnings("WaitNotInLoop") // the caller loops
     public long awaitNanos(long pollNanos) throws InterruptedException {
-      return original.awaitNanos(closing ? CLOSING_NANOS : IDLE_NANOS);
+      return original.awaitNanos(IDLE_NANOS);
     }
 
     @Override

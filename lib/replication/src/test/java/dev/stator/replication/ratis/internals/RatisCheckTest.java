@@ -37,7 +37,7 @@ class RatisCheckTest {
     try (var loader = new URLClassLoader(new URL[] {classPath.toUri().toURL()}, null)) {
       var refusal = assertThrows(IOException.class, () -> RatisCheck.requireVersion(loader));
       assertEquals(
-          "Stator needs ratis-server 3.3.0, but found "
+          "Stator needs ratis-server 3.3.1, but found "
               + found
               + ". Reinstall Stator, or restore the Ratis jars in its lib directory.",
           refusal.getMessage());

@@ -210,7 +210,7 @@ public final class RouterLinks implements Links, AutoCloseable {
               meters.latencyMillis(System.currentTimeMillis()),
               meters.conflicts()));
     }
-    return statuses;
+    return List.copyOf(statuses);
   }
 
   private @Nullable FeedFollower sender(ReplicaKey key, ReplicationState state, Link link) {

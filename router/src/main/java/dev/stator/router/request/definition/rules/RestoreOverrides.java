@@ -114,7 +114,7 @@ public final class RestoreOverrides {
               ? index.with(InitialThroughput.ofIndex(requested, index.name(), billing))
               : withSourceThroughput(index));
     }
-    return indexes;
+    return List.copyOf(indexes);
   }
 
   /** A restore can leave vector indexes out, but cannot add, rename or change any. */

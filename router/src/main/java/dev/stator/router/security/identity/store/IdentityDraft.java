@@ -132,7 +132,7 @@ public final class IdentityDraft {
     var key = image.keys().revision();
     var all = new ArrayList<>(changes.values());
     all.addFirst(PropertyChange.replace(key, image.property(key), Identifiers.revision()));
-    return all;
+    return List.copyOf(all);
   }
 
   private void checkStoredBytes() {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -74,7 +75,7 @@ public final class SegmentReader implements AutoCloseable {
     } catch (IOException failed) {
       throw new RaftLogIOException("cannot read " + span + " from " + segment, failed);
     }
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   /** Returns the entries of a span, or none unless all are cached. Reads no file. */
@@ -89,7 +90,7 @@ public final class SegmentReader implements AutoCloseable {
       }
       entries.add(entry);
     }
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   /** Returns the bytes that an entry takes in the file. */
