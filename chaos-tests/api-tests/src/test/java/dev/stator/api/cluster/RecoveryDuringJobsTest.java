@@ -148,9 +148,12 @@ class RecoveryDuringJobsTest {
     long job = haltAt("VOTER_JOINED", new JobSpec.Move(halves.right, "n3", spare.name()));
     spare.kill();
     restartWithout(halves.right, "n2", "n3");
+    // Raft continues until the nodes have halted, and on a busy machine can complete the move.
+    var replicas = fixture.admin().image().partition(halves.right).replicas();
+    var expected = replicas.contains(spare.name()) ? JobRecord.State.DONE : JobRecord.State.FAILED;
 
     recover(SURVIVORS, halves.right);
-    assertEquals(JobRecord.State.FAILED, client.awaitEnd(job).state());
+    assertEquals(expected, client.awaitEnd(job).state());
     assertEquals(halves.all(), fixture.ids("Move"));
     assertHealthy();
     spare.start();
