@@ -142,19 +142,27 @@ class RecoveryDuringJobsTest {
 
   @Test
   void aMoveFailsAndLeavesNoReplicaBehind() throws Exception {
-    var halves = create("Move");
+    // Raft continues until the nodes have halted, and on a busy machine can complete the move.
+    assertTrue(
+        recoverDuringMove("Move1") || recoverDuringMove("Move2") || recoverDuringMove("Move3"),
+        "every move ended before its nodes halted");
+  }
+
+  /** Returns whether the loss interrupted the move. */
+  private boolean recoverDuringMove(String table) throws Exception {
+    var halves = create(table);
     var spare = fixture.processes.defineStorageNode("C");
     fixture.processes.addStorageNode(spare);
     long job = haltAt("VOTER_JOINED", new JobSpec.Move(halves.right, "n3", spare.name()));
     spare.kill();
     restartWithout(halves.right, "n2", "n3");
-    // Raft continues until the nodes have halted, and on a busy machine can complete the move.
-    var replicas = fixture.admin().image().partition(halves.right).replicas();
-    var expected = replicas.contains(spare.name()) ? JobRecord.State.DONE : JobRecord.State.FAILED;
+    boolean moved =
+        fixture.admin().image().partition(halves.right).replicas().contains(spare.name());
+    var expected = moved ? JobRecord.State.DONE : JobRecord.State.FAILED;
 
     recover(SURVIVORS, halves.right);
     assertEquals(expected, client.awaitEnd(job).state());
-    assertEquals(halves.all(), fixture.ids("Move"));
+    assertEquals(halves.all(), fixture.ids(table));
     assertHealthy();
     spare.start();
     client.await(
@@ -164,6 +172,7 @@ class RecoveryDuringJobsTest {
                 .abandoned()
                 .isEmpty());
     spare.kill();
+    return !moved;
   }
 
   @Test
