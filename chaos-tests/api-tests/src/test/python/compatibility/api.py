@@ -79,7 +79,7 @@ class Api:
         return exchange(self.secure_connection(self.admin.tls), method, path, headers, body)
 
     def call(self, operation: str, **members: Any) -> Json:
-        """Like an SDK, repeats a request that gets ServiceUnavailable."""
+        """Like an SDK, repeats a request that is throttled or gets ServiceUnavailable."""
         for _ in range(ATTEMPTS):
             response = self.attempt(operation, **members)
             if response.status != http.client.SERVICE_UNAVAILABLE:
@@ -88,6 +88,16 @@ class Api:
         return parse(response.body or "{}")
 
     def attempt(self, operation: str, **members: Any) -> Response:
+        """Repeats the request while it is throttled, which happens if the server gets too little CPU."""
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while True:
+            response = self.send_operation(operation, members)
+            throttled = response.status == http.client.BAD_REQUEST and "#ThrottlingException" in response.body
+            if not throttled or time.monotonic() >= deadline:
+                return response
+            time.sleep(0.1)
+
+    def send_operation(self, operation: str, members: Json) -> Response:
         target = "DynamoDBStreams_20120810" if operation in STREAM_OPERATIONS else "DynamoDB_20120810"
         service, protocol = "dynamodb", "1.0"
         if operation in SCALING_OPERATIONS:
