@@ -169,7 +169,15 @@ final class RecoveryFixture extends TestCluster {
         call("DeleteItem", "{`TableName`:`%s`,`Key`:{`id`:{`S`:`%s`}}}".formatted(table, id)));
   }
 
+  /** The replicas are added one after the other, so each step has its own timeout. */
   void awaitThreeReplicas() {
+    for (int count : List.of(2, 3)) {
+      client.await(
+          "every partition has " + count + " replicas in the map",
+          () ->
+              admin().image().partitions().values().stream()
+                  .allMatch(each -> each.replicas().size() >= count));
+    }
     client.await(
         "every partition has three replicas",
         () -> {
