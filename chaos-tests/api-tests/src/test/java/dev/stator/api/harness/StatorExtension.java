@@ -1,5 +1,6 @@
 package dev.stator.api.harness;
 
+import java.io.IOException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -9,7 +10,8 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /**
  * Hands test classes what they ask for. JUnit's stores own what was opened and close it: tables
- * when their class is done, the cluster when all classes are.
+ * when their class is done, the cluster when all classes are, unless {@link SharedEndpointCleanup}
+ * has stopped it.
  */
 final class StatorExtension implements ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(StatorExtension.class);
@@ -27,8 +29,7 @@ final class StatorExtension implements ParameterResolver {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     var endpoint =
-        context
-            .getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, NAMESPACE)
+        sessionStore(context)
             .computeIfAbsent(
                 SharedEndpoint.class, key -> SharedEndpoint.open(), SharedEndpoint.class);
     var type = parameter.getParameter().getType();
@@ -42,6 +43,18 @@ final class StatorExtension implements ParameterResolver {
       return endpoint.store();
     }
     return type == RawClient.class ? endpoint.raw() : tables(context, endpoint);
+  }
+
+  /** Stops the shared server if it runs. A later class gets a new one. */
+  static void stop(ExtensionContext context) throws IOException {
+    var endpoint = sessionStore(context).remove(SharedEndpoint.class, SharedEndpoint.class);
+    if (endpoint != null) {
+      endpoint.close();
+    }
+  }
+
+  private static ExtensionContext.Store sessionStore(ExtensionContext context) {
+    return context.getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, NAMESPACE);
   }
 
   private static Tables tables(ExtensionContext context, SharedEndpoint endpoint) {
