@@ -174,7 +174,7 @@ class MergeTest extends MergeFixture {
             "waits for the neighbour, which propagates its changes to global indexes");
     for (int times = 0; times < 3; times++) {
       await(() -> waiting.equals(order(FIRST_JOB, 2, 2, false)) ? true : null);
-      put(RIGHT, "k" + firstRight(), times);
+      assertRightAcceptsWrites();
     }
     define(RIGHT, with(3, Derived.NOTHING));
     assertEquals(new OrderResult.Done(), merge(FIRST_JOB, 2, 2));
@@ -193,11 +193,18 @@ class MergeTest extends MergeFixture {
     put(RIGHT, "k" + firstRight(), 77);
   }
 
+  /** Uses another table, because one whose index has lagged for ten seconds rejects writes. */
+  private void assertRightAcceptsWrites() {
+    var table = Commands.table(0x03000000, 1);
+    define(RIGHT, table);
+    var write = Commands.write(table, "k", put(Commands.item("k", 1)), null);
+    assertInstanceOf(Outcome.Applied.class, write(RIGHT, requestId(), write));
+  }
+
   @Test
   void afterACancellationBothGoOn() throws Exception {
     cutInTwo(i -> Commands.put("k" + i, i));
     haveChangesToShip();
-    put(RIGHT, "k" + firstRight(), firstRight());
     var right = right(2);
     assertEquals(
         new OrderResult.Done(),
@@ -216,7 +223,7 @@ class MergeTest extends MergeFixture {
             "The neighbour could not propagate its changes to global indexes.");
     assertTrue(reasons.contains(ended.why()), ended.why());
     assertAllAre(RIGHT);
-    put(RIGHT, "k" + firstRight(), 77);
+    assertRightAcceptsWrites();
     define(RIGHT, with(3, Derived.NOTHING));
     await(() ->
         client(leader(RIGHT)).freezePartition(FIRST_JOB, RIGHT, 2, 1) instanceof OrderResult.Refused
