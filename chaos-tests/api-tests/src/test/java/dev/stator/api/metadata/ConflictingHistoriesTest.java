@@ -216,6 +216,7 @@ class ConflictingHistoriesTest {
   private void awaitCounterExchanges() {
     var versions = new HashSet<ByteBuffer>();
     var file = nodeDirectory(B).resolve("counters");
+    client.await("B first saves its counters, a second after its start", () -> Files.exists(file));
     client.await(
         "B saves its counters",
         () -> versions.add(ByteBuffer.wrap(Files.readAllBytes(file))) && versions.size() > 3);
