@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.stator</groupId>
   <artifactId>stator</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Stator</name>
   <description>A self-hosted, distributed, DynamoDB-compatible database</description>

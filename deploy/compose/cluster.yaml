@@ -5,7 +5,7 @@ name: stator-cluster
 
 # None may wait for another to be healthy, because a new cluster needs all three.
 x-server: &server
-  image: stator:0.5.0
+  image: stator:0.6.0
   pull_policy: never
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

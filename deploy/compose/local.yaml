@@ -4,7 +4,7 @@ name: stator-local
 
 services:
   stator:
-    image: stator:0.5.0
+    image: stator:0.6.0
     pull_policy: never
     build:
       context: ../..

@@ -11,7 +11,7 @@ x-service: &service
 # The servers start in any order. None may wait for another to be healthy, because a new cluster needs all members.
 x-server: &server
   <<: *service
-  image: stator:0.5.0
+  image: stator:0.6.0
   pull_policy: never
   read_only: true
   tmpfs: [/tmp]

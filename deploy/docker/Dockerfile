@@ -1,5 +1,5 @@
 # Stator's image; see docs/operate/deploy/containers.md. Build it from the repository's root:
-#   docker build -f deploy/docker/Dockerfile -t stator -t stator:0.5.0 .
+#   docker build -f deploy/docker/Dockerfile -t stator -t stator:0.6.0 .
 
 # Needs JDK 25 and Maven.
 ARG BUILD_IMAGE=maven:3.10.3-eclipse-temurin-25
@@ -14,7 +14,7 @@ ARG SOURCE_COMMIT
 RUN [ -d deploy/target/dist/stator ] || ./build dist --tree-only
 
 FROM ${BASE_IMAGE}
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG SOURCE_COMMIT
 LABEL org.opencontainers.image.title="Stator" \
       org.opencontainers.image.description="A self-hosted, distributed, DynamoDB-compatible database" \

@@ -31,7 +31,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: stator
-          image: stator:0.5.0
+          image: stator:0.6.0
           args: [local]
           ports:
             - {name: api, containerPort: 8000}

@@ -34,7 +34,7 @@ import org.testcontainers.utility.MountableFile;
  * Runs {@code stator local} in a container. {@link #start} returns when it is ready for requests.
  *
  * <pre>{@code
- * try (var stator = new StatorContainer("stator:0.5.0")) {
+ * try (var stator = new StatorContainer("stator:0.6.0")) {
  *   stator.start();
  *   var dynamo = DynamoDbClient.builder()
  *       .endpointOverride(stator.getEndpoint())
@@ -70,7 +70,7 @@ public class StatorContainer extends GenericContainer<StatorContainer> {
   /**
    * Creates a container.
    *
-   * @param image Stator's image, version 0.2.0 or later, such as {@code stator:0.5.0}
+   * @param image Stator's image, version 0.2.0 or later, such as {@code stator:0.6.0}
    */
   public StatorContainer(String image) {
     this(DockerImageName.parse(image));

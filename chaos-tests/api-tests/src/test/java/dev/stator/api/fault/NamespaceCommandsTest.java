@@ -55,7 +55,7 @@ class NamespaceCommandsTest {
 
   /** Returns a container that is never started, and calls the server instead. */
   private static StatorContainer containerOf(LocalStator server) {
-    return new StatorContainer("stator:0.5.0") {
+    return new StatorContainer("stator:0.6.0") {
       @Override
       public URI getEndpoint() {
         return server.endpoint();

@@ -10,7 +10,7 @@ public final class ClusterVersion {
   public static final int OLDEST = 1;
 
   /** The newest version that this build reads and writes. */
-  public static final int LATEST = 5;
+  public static final int LATEST = 6;
 
   /**
    * The first version that fences late split and merge orders and late GSI progress. Below it, no
