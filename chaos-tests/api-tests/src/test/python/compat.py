@@ -5,17 +5,20 @@ import argparse
 import os
 from pathlib import Path
 
-from compatibility import data_check, data_record, interface, namespace
+from compatibility import data_check, data_record, interface, namespace, regions
+from compatibility.killed import fixture as killed
+from compatibility.killed.interruptions import INTERRUPTIONS
 from compatibility.pins import Pins
 from compatibility.processes import Stator
 
 OPTION_LISTER = Path(__file__).resolve().parents[1] / "java/dev/stator/api/compatibility/ClientOptions.java"
+KILLED_PARTS = {f"killed-{operation}": operation for operation in INTERRUPTIONS}
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("action", choices=["record", "check"])
-    parser.add_argument("part", choices=["local", "cluster", "secure", "interface"])
+    parser.add_argument("part", choices=["local", "cluster", "secure", "regions", *KILLED_PARTS, "interface"])
     parser.add_argument("launcher", type=Path, help="deploy/bin/stator of a built checkout")
     parser.add_argument("fixtures", type=Path, help="directory of one release's fixtures")
     parser.add_argument(
@@ -50,6 +53,14 @@ def run(arguments: argparse.Namespace, stator: Stator) -> None:
             pins = Pins(file.parents[1].glob(f"*/{file.name}"))  # One run checks the interfaces of all releases.
             interface.observe(stator, pins)
             pins.require_all_observed()
+        case "record", "regions":
+            regions.record(stator, file)
+        case "check", "regions":
+            regions.check(stator, file)
+        case "record", part if part in KILLED_PARTS:
+            killed.record(stator, KILLED_PARTS[part], file)
+        case "check", part if part in KILLED_PARTS:
+            killed.check(stator, KILLED_PARTS[part], file)
         case "record", layout:
             data_record.record(stator, layout, file, arguments.mismatched_labels)
         case "check", layout:

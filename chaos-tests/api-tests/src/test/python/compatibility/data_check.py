@@ -2,7 +2,17 @@
 
 from pathlib import Path
 
-from . import archive, dataset, features, identities, jobs, protection, vectors
+from . import (
+    archive,
+    dataset,
+    features,
+    identities,
+    jobs,
+    protection,
+    schedules,
+    triggers,
+    vectors,
+)
 from .api import Api
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import START_COMMANDS, Database, in_canonical_order
@@ -24,6 +34,9 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     check_stream(database.api, expected)
     if "protection" in expected:
         protection.check(database, expected["protection"])
+    if "schedules" in expected:
+        schedules.check(database, expected["schedules"])
+        triggers.check(database)
     if "features" in expected:
         features.check(database, expected, same_caller=not secure)
     if "identities" in expected:

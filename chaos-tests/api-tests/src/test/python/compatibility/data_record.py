@@ -14,6 +14,8 @@ from . import (
     jobs,
     protection,
     receiver,
+    schedules,
+    triggers,
     vectors,
 )
 from .api import Api, parse
@@ -39,6 +41,8 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     database = Database(stator, server)
     orders = write_flushed_data(database)
     delivered = add_triggers(database)
+    scheduled = schedules.write(database, REOPEN_AT)
+    triggers.write(database)
     stored = features.write(database)
     secured = {"identities": identities.write(database.api)} if layout == "secure" else {}
     dimensions = 8 if layout == "secure" else 32  # Encrypted files do not compress.
@@ -64,7 +68,7 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     orders = write_log_tail(database.api, orders)
     protection.write_log_tail(database)
     expected: Json = read_contents(database) | {"deliveredEvents": delivered, "features": stored} | secured
-    expected |= {"jobs": finished, "vectors": documents, "protection": protected}
+    expected |= {"jobs": finished, "vectors": documents, "protection": protected, "schedules": scheduled}
     database.server.kill()
 
     expect_equal("Orders", in_canonical_order(orders), expected["items"]["Orders"])

@@ -1,4 +1,4 @@
-"""A running `stator local` or `stator cluster start`, and what clients can read from it."""
+"""A running cluster, and what clients can read from it."""
 
 import json
 import re
@@ -26,18 +26,20 @@ def in_canonical_order(values: list[Json]) -> list[Json]:
 
 
 class Database:
-    def __init__(self, stator: Stator, server: Server, directory: Path = DATA) -> None:
-        """Waits until the server prints its example AWS CLI command, which means that it is ready."""
+    def __init__(self, stator: Stator, server: Server, directory: Path = DATA, port: int | None = None) -> None:
+        """Without a port, waits until the server prints its example AWS CLI command, which means that it is ready."""
 
         def ports() -> list[str]:
             server.expect_running()
             return re.findall(r"(?:--endpoint-url |AWS_ENDPOINT_URL=)https?://\S+:(\d+)\s", server.output())
 
-        wait_until("the server prints its endpoint", ports)
+        if port is None:
+            wait_until("the server prints its endpoint", ports)
+            port = int(ports()[0])
         self.stator = stator
         self.server = server
         keys = directory / "security"
-        self.api = Api(int(ports()[0]), stator.now, Administrator(keys / "admin") if keys.exists() else None)
+        self.api = Api(port, stator.now, Administrator(keys / "admin") if keys.exists() else None)
         self.endpoint_flag = f"--endpoint 127.0.0.1:{self.api.port}"
         if self.api.admin:
             self.endpoint_flag = f"--endpoint https://127.0.0.1:{self.api.port} --security-dir {keys}"

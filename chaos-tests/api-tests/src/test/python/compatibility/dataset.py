@@ -21,6 +21,11 @@ def binary(*values: int) -> str:
     return base64.b64encode(bytes(values)).decode()
 
 
+def simple_table(name: str) -> Json:
+    keys = {"AttributeDefinitions": attributes(id="S"), "KeySchema": key_schema("id")}
+    return {"TableName": name, **keys, "BillingMode": "PAY_PER_REQUEST"}
+
+
 ORDERS: Json = {
     "TableName": "Orders",
     "AttributeDefinitions": attributes(customer="S", id="N", price="N", phase="S"),
@@ -52,12 +57,7 @@ ACCOUNTS: Json = {
     "ProvisionedThroughput": {"ReadCapacityUnits": 5, "WriteCapacityUnits": 5},
     "SSESpecification": {"Enabled": True},
 }
-STOCK: Json = {
-    "TableName": "Stock",
-    "AttributeDefinitions": attributes(id="S"),
-    "KeySchema": key_schema("id"),
-    "BillingMode": "PAY_PER_REQUEST",
-}
+STOCK = simple_table("Stock")
 ALL_TYPES: Json = {
     "string": {"S": "Zürich \0 東京 \U0001f600"},
     "emptyString": {"S": ""},

@@ -78,9 +78,11 @@ def write_log_tail(api: Api) -> None:
 def describe(database: Database, recorded: Json) -> Json:
     api = database.api
     settings = database.admin("cluster settings")["settings"]
+    schedules = database.admin("backup schedule list")
+    schedules["schedules"] = [each for each in schedules["schedules"] if each["name"] != "frequent"]  # It runs again.
     return {
         "setting": next(each["value"] for each in settings if each["name"] == "balancer.node-timeout"),
-        "schedules": database.admin("backup schedule list"),
+        "schedules": schedules,
         "policy": api.call("GetResourcePolicy", ResourceArn=api.describe("Accounts")["TableArn"]),
         "insights": api.call("DescribeContributorInsights", TableName="Accounts"),
         "scalableTargets": api.call("DescribeScalableTargets", **SCALED),

@@ -36,11 +36,9 @@ def trust(effect: str, principal: str, **claims: str) -> Json:
 
 
 def web_identity_roles() -> dict[str, list[Json]]:
-    """Only version 4 accepts the last two policies. Remove them to record a later release."""
     return {
         "pod": [trust("Allow", PROVIDER + ISSUER, sub="web")],
-        "deny-without-arn": [trust("Allow", PROVIDER + ISSUER, aud="stator"), trust("Deny", ISSUER, sub="web")],
-        "any-repository": [trust("Allow", PROVIDER + "token.actions.githubusercontent.com", aud="stator")],
+        "all-but-one": [trust("Allow", PROVIDER + ISSUER, aud="stator"), trust("Deny", PROVIDER + ISSUER, sub="web")],
     }
 
 
@@ -56,12 +54,7 @@ def write(api: Api) -> Json:
     for name, statements in web_identity_roles().items():
         document = json.dumps({"Version": "2012-10-17", "Statement": statements})
         iam(api, "CreateRole", RoleName=name, AssumeRolePolicyDocument=document)
-    # Only version 4 accepts this policy too.
-    table = api.describe("Sessions")["TableArn"]
-    deny = {"Effect": "Deny", "Principal": {"Federated": PROVIDER + ISSUER}, "Action": "dynamodb:*", "Resource": table}
-    api.call("PutResourcePolicy", ResourceArn=table, Policy=json.dumps({"Version": "2012-10-17", "Statement": [deny]}))
     return {
-        "unsafePolicies": ["role any-repository", "role deny-without-arn", "table Sessions"],
         "key": iam(api, "CreateAccessKey", UserName="app"),
         "role": iam(api, "GetRole", RoleName="audit"),
         "webIdentityRoles": {name: iam(api, "GetRole", RoleName=name) for name in web_identity_roles()},
@@ -69,6 +62,7 @@ def write(api: Api) -> Json:
 
 
 def check_unsafe_policies(database: Database, recorded: Json) -> None:
+    """Only version 4 accepted these policies."""
     report = json.loads(database.stator.run(f"doctor --json {database.endpoint_flag}").stdout)
     findings = [each for each in report["findings"] if each["check"] == "POLICIES"]
     named = {subject for finding in findings for subject in finding["subjects"]}

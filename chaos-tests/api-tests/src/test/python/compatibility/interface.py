@@ -28,6 +28,8 @@ LOCAL_COMMANDS = [  # These need an object store.
     ("cluster backup verify", "latest"),
     ("cluster backup delete", "latest"),
     ("backup schedule add", "whole --cluster --daily 04:00 --keep-for 30d"),
+    ("backup schedule list", ""),
+    ("backup schedule remove", "whole"),
     ("backup create", "Orders"),
     ("backup list", ""),
     ("fault set", "latency --table Other --operations GetItem --delay 1ms --access-key other --count 5"),

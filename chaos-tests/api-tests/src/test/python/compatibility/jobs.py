@@ -16,17 +16,23 @@ def describe_bulk_put(api: Api, arn: str) -> Json:
     return dict(api.call("DescribeBulkOperation", BulkOperationArn=arn)["BulkOperationDescription"])
 
 
-def bulk_put(api: Api, table: str, name: str, records: list[Json]) -> str:
-    """Runs a bulk put to its end, and returns its ARN."""
-    file = OBJECT_STORE / "buckets/bulk" / name / "records.json"
-    file.parent.mkdir(parents=True)
-    file.write_text("".join(f"{json.dumps(record)}\n" for record in records))
+def start_bulk_put(api: Api, table: str, name: str, **members: int) -> str:
     arn: str = api.call(
         "StartBulkPutItems",
         TableName=table,
         InputS3Configuration={"S3Bucket": "bulk", "S3KeyPrefix": f"{name}/", "InputFormat": "DYNAMODB_JSON"},
         OutputS3Configuration={"S3Bucket": "bulk", "OutputType": ["ERROR", "CONDITION_CHECK_FAILURE"]},
+        **members,
     )["BulkOperationDescription"]["BulkOperationArn"]
+    return arn
+
+
+def bulk_put(api: Api, table: str, name: str, records: list[Json]) -> str:
+    """Runs a bulk put to its end, and returns its ARN."""
+    file = OBJECT_STORE / "buckets/bulk" / name / "records.json"
+    file.parent.mkdir(parents=True)
+    file.write_text("".join(f"{json.dumps(record)}\n" for record in records))
+    arn = start_bulk_put(api, table, name)
     wait_until(f"the bulk put {name} ends", lambda: "COMPLETED" in describe_bulk_put(api, arn)["BulkOperationStatus"])
     file.unlink()
     return arn

@@ -35,9 +35,13 @@ class Server:
         self.process.terminate()
         return self.exit_code()
 
+    def send(self, number: signal.Signals) -> None:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, number)
+
     def kill(self) -> None:
         """Sends SIGKILL to the group. This program is PID 1, so it also reaps the orphaned children."""
-        os.killpg(self.process.pid, signal.SIGKILL)
+        self.send(signal.SIGKILL)
         self.exit_code()
         with contextlib.suppress(ChildProcessError):
             while True:

@@ -6,6 +6,7 @@ from .database import DATA, Database
 
 METADATA_BACKUP = DATA / "metadata.backup"
 SETTINGS = {"balancer.leader-zone": "A", "routing.zone-local-reads": "false", "pitr.default-days": "3"}
+LATER_SETTINGS = {"capacity.physical-partitions": "true", "capacity.table-quota": "50000"}
 
 
 def table_events(api: Api) -> list[int]:
@@ -20,12 +21,13 @@ def write(database: Database) -> Json:
     database.stator.output(f"metadata backup {METADATA_BACKUP} {database.endpoint_flag}")
     events = [] if database.api.admin else table_events(database.api)  # A secure console needs a session.
     expect(events or database.api.admin, "Stock has no events")
-    return {"metadata": database.stator.json(f"metadata inspect {METADATA_BACKUP}"), "events": events}
+    inspected = database.stator.json(f"metadata inspect {METADATA_BACKUP}")
+    return {"metadata": inspected, "events": events, "settings": LATER_SETTINGS}
 
 
 def write_log_tail(database: Database) -> None:
     """Call this after the last table is created, because the default would start to archive a later one."""
-    for name, value in SETTINGS.items():
+    for name, value in (SETTINGS | LATER_SETTINGS).items():
         database.admin(f"cluster settings set {name} {value}")
     database.api.call("DeleteItem", TableName="Stock", Key={"id": {"S": "absent"}})  # Recorded for deduplication.
 
@@ -36,5 +38,5 @@ def check(database: Database, recorded: Json) -> None:
     if not database.api.admin:
         wait_until("the events are listed", lambda: set(recorded["events"]) <= set(table_events(database.api)))
     settings = {each["name"]: each["value"] for each in database.admin("cluster settings")["settings"]}
-    expect_equal("settings", SETTINGS, settings, allow_new_fields=True)
+    expect_equal("settings", SETTINGS | recorded.get("settings", {}), settings, allow_new_fields=True)
     database.admin("cluster settings reset pitr.default-days")  # Later checks create tables that need no archive.

@@ -16,7 +16,7 @@ SHARED_BY_ROLE = {
     "storage-node": "control-plane=127.0.0.1:7100 region=us-east-1 election-timeout-ms=1000 expiry-interval-ms=500"
     " min-free-disk-bytes=1000000 planted-bug=short-log",
     "router": "control-plane=127.0.0.1:7100 account=123456789012 region=us-east-1 election-timeout-ms=1000"
-    " local-triggers insecure",
+    " admission-limit=16MiB local-triggers insecure",
     "server": "az=A join=127.0.0.1:7500,127.0.0.1:7600,127.0.0.1:7700 internal-port=7500 insecure",
     "local": "split-new-tables=2 stream-retention-ms=600000 insecure",
 }

@@ -53,8 +53,7 @@ class ChartUpgradeTest {
   void upgradesTheChartAndTheImageOfTheLastRelease() throws IOException {
     try (var namespace = new Namespace(cluster)) {
       var release = new ChartRelease(namespace, cluster);
-      // The commands of release 0.4.0 do not start in the trial's 256 MiB.
-      release.installEarlier(chart(lastRelease), "--set admin.memory=768Mi");
+      release.installEarlier(chart(lastRelease), "");
       assertNotEquals(Set.of(ChartRelease.image()), images(release));
       String before = permanentObjects(namespace);
 

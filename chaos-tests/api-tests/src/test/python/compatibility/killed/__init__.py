@@ -1,0 +1,1 @@
+"""Fixtures of a release that was killed during an operation."""
