@@ -27,6 +27,8 @@ final class VersionTableTest {
   /** Cluster versions 2 and 3 were both released as 0.2.0. */
   private static final int VERSION_WITH_REUSED_NUMBER = 3;
 
+  private static final int FIRST_VERSION_WITH_KILLS = 5;
+
   private static List<Row> rows;
 
   private record Row(Version release, int clusterVersion, @Nullable String fixtures) {}
@@ -83,6 +85,9 @@ final class VersionTableTest {
               List.of("local.tar.xz", "cluster.tar.xz", "interface.txt", "client-options.txt"));
       if (row.clusterVersion() > 1) { // 0.1.0 had no security and no chart.
         files.addAll(List.of("secure.tar.xz", "chart.tgz"));
+      }
+      if (row.clusterVersion() >= FIRST_VERSION_WITH_KILLS) {
+        KilledReleaseCompatibilityTest.PARTS.forEach(part -> files.add(part + ".tar.xz"));
       }
       for (String file : files) {
         assertTrue(Fixtures.with(file).contains(row.fixtures()), row.fixtures() + " lacks " + file);
