@@ -41,7 +41,7 @@ final class ConsoleWiring {
   }
 
   /** Returns the configured names, and those that the router advertises or has certificates for. */
-  private static List<String> hostNames(RouterConfig config, boolean hasNamespaces) {
+  static List<String> hostNames(RouterConfig config, boolean hasNamespaces) {
     var names = new ArrayList<>(config.console().hosts());
     if (hasNamespaces) {
       names.add("*" + ConsoleAccess.NAMESPACE_DOMAIN);

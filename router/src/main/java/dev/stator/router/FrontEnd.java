@@ -1,6 +1,7 @@
 package dev.stator.router;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.router.console.AllowedHosts;
 import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.router.request.dispatch.PageGuard;
 import dev.stator.router.request.dispatch.QueryRunner;
@@ -34,7 +35,8 @@ record FrontEnd(OperationRunner operations, HttpAccess access) {
     var signatures = new SignatureV4(config.account(), config.region());
     return new FrontEnd(
         new OperationRunner(services, signatures, registry),
-        new HttpAccess(config.origins(), new QueryRunner(signatures, iam, null, null), null));
+        new HttpAccess(config.origins(), new QueryRunner(signatures, iam, null, null), null)
+            .withHosts(new AllowedHosts(() -> ConsoleWiring.hostNames(config, /* hasNamespaces= */ false))));
   }
 
   static FrontEnd secure(

@@ -153,7 +153,7 @@ final class Listeners {
     try {
       return port == 0
           ? null
-          : ObservabilityServer.start("127.0.0.1", port, new CollectorRegistry(), health, security);
+          : ObservabilityServer.start("127.0.0.1", bind, port, new CollectorRegistry(), health, security);
     } catch (IOException inUse) {
       return null;
     }

@@ -202,6 +202,7 @@ final class RoleProcess implements AutoCloseable {
     var server =
         ObservabilityServer.start(
             AddressSettings.bind(settings),
+            AddressSettings.advertised(settings),
             settings.get(SharedSettings.METRICS_PORT),
             registry,
             health,

@@ -67,6 +67,7 @@ class SettingsTest extends RoleFixture {
           local -jar DynamoDBLocal.jar -inMemory -sharedDb | in-memory | true
           local -Djava.library.path=lib -Xmx1G -port 9 | port | 9
           local --cors https://App.example:443/        | cors | https://app.example
+          local -cors https://app.example              | cors | https://app.example
           local --cors --port 9                        | cors | *
           local --trusted-proxies 10.0.0.0/8,10.1.1.1  | trusted-proxies | 10.0.0.0/8,10.1.1.1/32
           local --object-store s3://b/p/               | object-store | s3://b/p/

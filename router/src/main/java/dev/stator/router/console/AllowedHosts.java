@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The host names under which the console answers calls. With DNS rebinding, a web site points its
- * own name at the router and so shares the console's origin. The browser still sends that name in
+ * The host names under which the router answers browsers. With DNS rebinding, a web site points its
+ * own name at the router and so shares the router's origin. The browser still sends that name in
  * the Host header. IP addresses and localhost cannot be rebound, so they are always allowed.
  */
 public final class AllowedHosts {
@@ -22,7 +22,7 @@ public final class AllowedHosts {
   }
 
   /** Whether the value of a Host header is allowed. */
-  boolean allows(String authority) {
+  public boolean allows(String authority) {
     var host = canonical(withoutPort(authority));
     return Hosts.literal(host) != null
         || host.equals("localhost")
@@ -31,8 +31,7 @@ public final class AllowedHosts {
 
   /** Returns the host of {@code HOST[:PORT]}. An IPv6 address keeps its brackets. */
   public static String withoutPort(String authority) {
-    int colon = authority.lastIndexOf(':');
-    return colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;
+    return Hosts.withoutPort(authority);
   }
 
   private static boolean matches(String name, String host) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Tests the console's files, guards and calls on an open router, whose --cors is *. */
+/** Tests the console's files, guards and calls on an open router. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OpenConsoleTest {
   private static final String OWN_ORIGIN = "Origin:http://localhost:8000";
@@ -47,7 +47,7 @@ class OpenConsoleTest {
 
   @BeforeAll
   void start() throws IOException {
-    server = serve(OriginRules.DEFAULT);
+    server = serve(new OriginRules(AllowedOrigins.parse(List.of("*")), TrustedProxies.NONE));
   }
 
   @AfterAll

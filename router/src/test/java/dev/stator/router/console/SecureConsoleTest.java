@@ -19,6 +19,7 @@ import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.identity.IamFixture;
 import dev.stator.router.security.identity.IamFixture.Caller;
+import dev.stator.router.security.origin.AllowedOrigins;
 import dev.stator.router.security.origin.OriginRules;
 import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.runtime.audit.AuditEvent;
@@ -71,7 +72,7 @@ class SecureConsoleTest {
         new QueryRunner(router.runner.authenticator(), api, auditor, null),
         new ConsoleAccess(
             IamFixture.ACCOUNT, "us-east-1", new AllowedHosts(List::of), parts.authorizer, secure),
-        new OriginRules(null, proxies),
+        new OriginRules(AllowedOrigins.DEFAULT, proxies),
         ConsoleEndpoint.read(
             "status", call -> ConsoleJson.of(Map.of("keys", call.allows(ConsoleAction.VIEW_KEYS)))),
         ConsoleEndpoint.readAsUser("own", _ -> ConsoleJson.empty()),

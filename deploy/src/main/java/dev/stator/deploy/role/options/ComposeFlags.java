@@ -29,16 +29,9 @@ public final class ComposeFlags {
         case "inmemory" -> translated.add("--in-memory" + flag.group(2));
         case "dbpath" -> translated.add("--data" + flag.group(2));
         case "port" -> translated.add("--port" + flag.group(2));
+        case "cors" -> translated.add("--cors" + flag.group(2));
         case "jar", "shareddb", "disabletelemetry", "optimizedbbeforestartup" ->
             skipValue(remaining);
-        case "cors" -> {
-          if (argument.startsWith("--cors")) {
-            translated.add(argument);
-          } else {
-            warnings.accept("-cors is ignored. To limit browser origins, use --cors.");
-            skipValue(remaining);
-          }
-        }
         case "delaytransientstatuses" ->
             warnings.accept(argument + " is ignored: Stator adds no artificial delays.");
         default -> translated.add(argument);

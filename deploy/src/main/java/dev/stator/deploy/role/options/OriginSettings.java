@@ -14,8 +14,8 @@ public final class OriginSettings {
               "cors",
               "ORIGIN[,..]",
               text -> AllowedOrigins.parse(Values.list(Values.text(text))),
-              "Browser origins that may call the API, * or none. Requests from other origins are refused."
-                  + " The default is * on an open cluster and none on a secure one.")
+              "Browser origins that may call the API, or * for all. An open server also allows pages"
+                  + " on localhost, unless the list includes none.")
           .whenBare("*")
           .inheritedByChildren();
 
@@ -31,7 +31,7 @@ public final class OriginSettings {
 
   public static OriginRules read(Settings settings) {
     return new OriginRules(
-        settings.find(CORS).orElse(null),
+        settings.find(CORS).orElse(AllowedOrigins.DEFAULT),
         settings.find(TRUSTED_PROXIES).orElse(TrustedProxies.NONE));
   }
 }

@@ -43,6 +43,12 @@ public final class Hosts {
     return address.substring(0, address.lastIndexOf(':'));
   }
 
+  /** Returns the host of {@code HOST[:PORT]}. An IPv6 address keeps its brackets. */
+  public static String withoutPort(String authority) {
+    int colon = authority.lastIndexOf(':');
+    return colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;
+  }
+
   /** Returns the port of host:port. */
   public static int portOf(String address) {
     return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));

@@ -10,6 +10,7 @@ import io.prometheus.client.hotspot.DefaultExports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,16 +29,17 @@ public final class ObservabilityServer implements AutoCloseable {
   /** Starts it without TLS. */
   public static ObservabilityServer start(
       String host, int port, CollectorRegistry registry, Health health) throws IOException {
-    return start(host, port, registry, health, Security.NONE);
+    return start(host, host, port, registry, health, Security.NONE);
   }
 
   /**
    * Starts it. A secure process serves HTTPS, and /metrics only to monitors and administrators.
    *
+   * @param name the name under which others reach this process
    * @param port 0 picks a free one
    */
   public static ObservabilityServer start(
-      String host, int port, CollectorRegistry registry, Health health, Security security)
+      String host, String name, int port, CollectorRegistry registry, Health health, Security security)
       throws IOException {
     var tls = security.enabled() ? new MetricsTls(security) : null;
     HttpServer server;
@@ -49,7 +51,7 @@ public final class ObservabilityServer implements AutoCloseable {
     }
     DefaultExports.register(registry);
     var metrics = new MetricsPage(registry);
-    server.createContext(
+    var contexts = List.of(server.createContext(
         "/metrics",
         exchange -> {
           if (tls == null || tls.mayReadMetrics(exchange)) {
@@ -57,10 +59,14 @@ public final class ObservabilityServer implements AutoCloseable {
           } else {
             answer(exchange, 403, "text/plain; charset=utf-8", MetricsTls.DENIAL);
           }
-        });
-    server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause()));
-    server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint()));
-    server.createContext("/", exchange -> answerRoot(exchange, health));
+        }),
+    server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause())),
+    server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint())),
+    server.createContext("/", exchange -> answerRoot(exchange, health)));
+    if (tls == null) {
+      var filter = new BrowserFilter(List.of(host, name));
+      contexts.forEach(context -> context.getFilters().add(filter));
+    }
     var executor = new ControlExecutor("observability");
     server.setExecutor(tls == null ? executor : tls.limited(executor));
     server.start();
@@ -97,7 +103,7 @@ public final class ObservabilityServer implements AutoCloseable {
         Health.describe(reasons));
   }
 
-  private static void answer(HttpExchange exchange, int status, String type, String text)
+  static void answer(HttpExchange exchange, int status, String type, String text)
       throws IOException {
     try (exchange) {
       byte[] body = text.getBytes(StandardCharsets.UTF_8);

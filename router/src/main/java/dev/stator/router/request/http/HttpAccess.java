@@ -8,17 +8,25 @@ import dev.stator.router.security.audit.AuditedOperation;
 import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.origin.OriginRules;
+import dev.stator.router.console.AllowedHosts;
+import dev.stator.runtime.net.Browsers;
+import dev.stator.runtime.net.Hosts;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for who may use the endpoint, apart from the checks of each operation.
  *
+ * @param hosts the router's own names, under which an open router answers a browser's GET
  * @param queries null if IAM and STS are not served
  * @param secure null on an open router
  * @param console null if the console is turned off
  */
 public record HttpAccess(
     OriginRules origins,
+    AllowedHosts hosts,
     @Nullable QueryRunner queries,
     @Nullable Secure secure,
     @Nullable ConsoleApi console) {
@@ -32,11 +40,34 @@ public record HttpAccess(
 
   /** Creates the rules of an endpoint without the console. */
   public HttpAccess(OriginRules origins, @Nullable QueryRunner queries, @Nullable Secure secure) {
-    this(origins, queries, secure, null);
+    this(origins, new AllowedHosts(List::of), queries, secure, null);
   }
 
   public HttpAccess withConsole(ConsoleApi api) {
-    return new HttpAccess(origins, queries, secure, api);
+    return new HttpAccess(origins, hosts, queries, secure, api);
+  }
+
+  public HttpAccess withHosts(AllowedHosts own) {
+    return new HttpAccess(origins, own, queries, secure, console);
+  }
+
+  /**
+   * Returns why a request may come from another site's page after DNS rebinding, or null. Only GET
+   * and HEAD lack the page's Origin then; see {@link Browsers}. A secure router needs no check,
+   * because the page has no credentials.
+   */
+  @Nullable String hostRefusal(HttpRequest request) {
+    if (secure != null || !request.isGetOrHead() || request.has("origin") || !Browsers.sent(request::header)) {
+      return null;
+    }
+    var host = request.clientHost().toLowerCase(Locale.ROOT);
+    if (hosts.allows(host)
+        || origins.cors().allows("http://" + host, /* secure= */ false)
+        || origins.cors().allows("https://" + host, /* secure= */ false)) {
+      return null;
+    }
+    return "Browsers cannot use this server under the name '%s'. Add that name to the router's --console-hosts setting, or use an IP address or localhost."
+        .formatted(Browsers.quotable(Hosts.withoutPort(host)));
   }
 
   /**
@@ -46,17 +77,21 @@ public record HttpAccess(
    * router's address, and its scripts then have that origin.
    */
   @Nullable String allowOrigin(String origin, HttpRequest request) {
-    var allowed = origins.allowedOrigins(secure != null);
+    var allowed = origins.cors();
     if (allowed.allowsAny()) {
       return "*";
     }
     boolean own = secure != null && origin.equalsIgnoreCase("https://" + request.clientHost());
-    return own || allowed.allows(origin) ? origin : null;
+    return own || allowed.allows(origin, secure != null) ? origin : null;
   }
 
   /** Audits a request that is refused because of its origin, and returns the message for it. */
   String refuseOrigin(HttpRequest request) {
-    var message = "This origin is not allowed. Add it to the router's --cors setting.";
+    var origin = Browsers.quotable(Objects.requireNonNullElse(request.header("origin"), ""));
+    var message =
+        origin.equals("null")
+            ? "Pages without an origin, such as local files, are not allowed. Serve the page from a web server, whose origin --cors can list."
+            : "The origin '%s' is not allowed. Add it to the router's --cors setting.".formatted(origin);
     if (secure != null) {
       var failure =
           new AuthenticationException(

@@ -7,6 +7,7 @@ import dev.stator.router.security.iam.QueryReply;
 import dev.stator.router.support.memory.RequestMemory;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class RequestHandler {
   private final HttpAccess access;
   private final PageResponder pages;
   private final @Nullable ConsoleResponder console;
+  private final AtomicBoolean refusalLogged = new AtomicBoolean();
 
   RequestHandler(OperationRunner operations, Map<String, Page> pages, HttpAccess access) {
     this.operations = operations;
@@ -74,10 +76,13 @@ final class RequestHandler {
   private void answer(HttpRequest request, HttpResponse response) {
     var method = request.method();
     var queries = access.queries();
-    if (console != null && ConsoleResponder.accepts(request)) {
+    var hostRefusal = access.hostRefusal(request);
+    if (hostRefusal != null) {
+      refuseBrowser(request, response, hostRefusal);
+    } else if (console != null && ConsoleResponder.accepts(request)) {
       console.answer(request, response);
     } else if (request.has("origin") && request.allowedOrigin() == null) {
-      ResponseWriter.sendRefusal(request, response, 403, access.refuseOrigin(request));
+      refuseBrowser(request, response, access.refuseOrigin(request));
     } else if (queries != null && isQueryProtocol(method, request) && queries.accepts(request)) {
       query(queries, request, response);
     } else if (method.equals("POST")) {
@@ -92,6 +97,14 @@ final class RequestHandler {
     } else {
       ResponseWriter.sendUnknownOperation(request, response);
     }
+  }
+
+  /** A browser does not show the body of a refused preflight, so the log has the first message. */
+  private void refuseBrowser(HttpRequest request, HttpResponse response, String message) {
+    if (!refusalLogged.getAndSet(true)) {
+      LOG.info("Refused a browser's request, and will not log further ones. {}", message);
+    }
+    ResponseWriter.sendRefusal(request, response, 403, message);
   }
 
   private static boolean isQueryProtocol(String method, HttpRequest request) {

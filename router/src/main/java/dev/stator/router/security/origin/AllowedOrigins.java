@@ -1,5 +1,6 @@
 package dev.stator.router.security.origin;
 
+import dev.stator.runtime.net.Browsers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * The origins whose scripts may call the router.
  *
  * @param origins in the form of a browser's Origin header, or {@code *} for all
+ * @param loopback whether an open router also allows pages on the browser's own machine
  */
-public record AllowedOrigins(Set<String> origins) {
-  public static final AllowedOrigins NONE = new AllowedOrigins(Set.of());
-  public static final AllowedOrigins ANY = new AllowedOrigins(Set.of("*"));
+public record AllowedOrigins(Set<String> origins, boolean loopback) {
+  public static final AllowedOrigins DEFAULT = new AllowedOrigins(Set.of(), true);
+  public static final AllowedOrigins NONE = new AllowedOrigins(Set.of(), false);
 
   private static final Pattern ORIGIN =
       Pattern.compile("(?:([a-z][a-z0-9+.-]*)://)?([a-z0-9_.-]+|\\[[0-9a-f:.]+])(:[0-9]{1,5})?/?");
@@ -25,7 +27,7 @@ public record AllowedOrigins(Set<String> origins) {
   }
 
   /**
-   * Parses origins, {@code *} or {@code none}. An origin without a scheme means HTTP and HTTPS.
+   * Parses origins, {@code *}, or {@code none}, which excludes loopback. An origin without a scheme means HTTP and HTTPS.
    *
    * @throws IllegalArgumentException with a message that completes "cors ..."
    */
@@ -43,7 +45,7 @@ public record AllowedOrigins(Set<String> origins) {
         schemes.forEach(scheme -> origins.add(serialize(scheme, origin.group(2), origin.group(3))));
       }
     }
-    return new AllowedOrigins(origins);
+    return new AllowedOrigins(origins, texts.stream().noneMatch("none"::equalsIgnoreCase));
   }
 
   /** Browsers omit the scheme's default port. */
@@ -57,12 +59,18 @@ public record AllowedOrigins(Set<String> origins) {
   }
 
   /** Whether the value of an Origin header is allowed. */
-  public boolean allows(String origin) {
-    return allowsAny() || origins.contains(origin);
+  public boolean allows(String origin, boolean secure) {
+    return allowsAny()
+        || origins.contains(origin)
+        || (loopback && !secure && Browsers.isLoopbackOrigin(origin));
   }
 
   @Override
   public String toString() {
-    return origins.isEmpty() ? "none" : String.join(",", new TreeSet<>(origins));
+    var texts = new TreeSet<>(origins);
+    if (!loopback) {
+      texts.add("none");
+    }
+    return String.join(",", texts);
   }
 }

@@ -55,11 +55,29 @@ class OriginRulesTest {
     var allowed = AllowedOrigins.parse(List.of("https://App.example:443/", "localhost:3000"));
     assertEquals(
         "http://localhost:3000,https://app.example,https://localhost:3000", allowed.toString());
-    assertTrue(allowed.allows("https://app.example"));
+    assertTrue(allowed.allows("https://app.example", /* secure= */ true));
     for (var other : List.of("http://app.example", "https://app.example.org", "null", "*")) {
-      assertFalse(allowed.allows(other), other);
+      assertFalse(allowed.allows(other, /* secure= */ false), other);
     }
     assertEquals(AllowedOrigins.NONE, AllowedOrigins.parse(List.of("none")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://localhost:5173", "https://127.0.0.2", "http://[::1]:80", "http://app.localhost", "tauri://localhost"})
+  void onlyAnOpenRouterAllowsLoopbackUnlessTheListHasNone(String origin) {
+    var listed = AllowedOrigins.parse(List.of("https://app.example"));
+    assertTrue(AllowedOrigins.DEFAULT.allows(origin, /* secure= */ false));
+    assertTrue(listed.allows(origin, /* secure= */ false));
+    assertFalse(listed.allows(origin, /* secure= */ true));
+    var only = AllowedOrigins.parse(List.of("none", "https://app.example"));
+    assertFalse(only.allows(origin, /* secure= */ false));
+    assertEquals(only, AllowedOrigins.parse(List.of(only.toString().split(",", -1))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "", "http://localhost.example", "http://127.0.0.1.example", "http://notlocalhost", "http://localhost@app.example", "http://192.0.2.1"})
+  void otherOriginsAreNotAllowedByDefault(String origin) {
+    assertFalse(AllowedOrigins.DEFAULT.allows(origin, /* secure= */ false));
   }
 
   @ParameterizedTest

@@ -22,6 +22,7 @@ import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.router.security.auth.SignatureVerifier;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.identity.IamFixture;
+import dev.stator.router.security.origin.AllowedOrigins;
 import dev.stator.router.security.origin.OriginRules;
 import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.runtime.audit.AuditEvent;
@@ -233,7 +234,7 @@ class AssumeRoleWithWebIdentityTest {
   private void serve(QueryRunner queries) throws IOException {
     var router = new TestRouter();
     var proxies = TrustedProxies.parse(List.of("127.0.0.1"));
-    var access = new HttpAccess(new OriginRules(null, proxies), queries, null);
+    var access = new HttpAccess(new OriginRules(AllowedOrigins.DEFAULT, proxies), queries, null);
     var http =
         HttpEndpoint.start(
             "127.0.0.1",
