@@ -19,6 +19,7 @@ x-server: &server
 
 x-settings: &settings
   STATOR_BIND: 0.0.0.0
+  STATOR_INSECURE: "true"
   STATOR_DATA: /data
 
 x-control-plane: &control-plane
@@ -50,7 +51,6 @@ x-router: &router
     STATOR_CONTROL_PLANE: *members
     STATOR_PORT: 8000
     STATOR_METRICS_PORT: 7302
-    STATOR_INSECURE: "true"
     STATOR_ADVERTISED_ENDPOINT: 127.0.0.1:${API_PORT:-8000}
     STATOR_SHUTDOWN_DELAY: 3s # longer than two checks of the load balancer
     STATOR_MEMORY: 512m

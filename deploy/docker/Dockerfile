@@ -33,7 +33,7 @@ RUN echo 'stator:x:10001:10001:Stator:/tmp:/usr/sbin/nologin' >>/etc/passwd \
 COPY --from=build /src/deploy/target/dist/stator /opt/stator
 
 ENV PATH=/opt/stator/bin:$PATH HOME=/tmp
-# Makes `stator local` default to all interfaces and this volume, also when the command is overridden.
+# Makes `stator local` default to this volume, and to all interfaces unless the container uses the host's network.
 ENV STATOR_CONTAINER_VOLUME=/data
 USER 10001:10001
 VOLUME /data
@@ -44,4 +44,4 @@ EXPOSE 8000 7100 7101 7102 7103 7104 7200 7201 7202 7302
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m --retries=3 \
   CMD ["env", "-u", "STATOR_JAVA_OPTS", "-u", "JAVA_TOOL_OPTIONS", "-u", "JDK_JAVA_OPTIONS", "stator", "health", "--ready"]
 ENTRYPOINT ["/opt/stator/bin/stator"]
-CMD ["local", "--host", "0.0.0.0", "--insecure"]
+CMD ["local"]

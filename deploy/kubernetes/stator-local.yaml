@@ -32,7 +32,7 @@ spec:
       containers:
         - name: stator
           image: stator:0.6.0
-          args: [local]
+          args: [local, --host=0.0.0.0, --insecure]
           ports:
             - {name: api, containerPort: 8000}
           # There is no liveness probe, because the server exits when its own liveness check fails.

@@ -124,4 +124,5 @@ class Stator(Servers):
             role += [f"--initial-partitions={configuration.partitions}", f"--split-new-tables={SLICES if configuration.partitions > 1 else 1}"]
         flags = ["--host=127.0.0.1", f"--port={port}", f"--memory={configuration.memory}", *configuration.flags]
         flags += [f"--security-dir={self.security.directory}"] if self.security else []
-        self.start(f"server{number}", self.build.launcher, *role, *flags, STATOR_JAVA_OPTS=java_options, STATOR_RUN_DIR=f"{self.directory}/run")
+        directories = {"STATOR_RUN_DIR": f"{self.directory}/run", "XDG_STATE_HOME": f"{self.directory}/state"}
+        self.start(f"server{number}", self.build.launcher, *role, *flags, STATOR_JAVA_OPTS=java_options, **directories)

@@ -156,6 +156,10 @@ env:
   {{- if regexMatch "[1-9]" (toString .values.cpu) }}
   - {name: STATOR_CPU, value: {{ .values.cpu | quote }}}
   {{- end }}
+  {{- if not (or $secure (eq .component "router")) }}
+  {{- /* A variable for the same reason. */}}
+  - {name: STATOR_INSECURE, value: "true"}
+  {{- end }}
   {{- if eq .component "control-plane" }}
   {{- /* A variable for the same reason. */}}
   - {name: STATOR_AUTO_REJOIN, value: "true"}

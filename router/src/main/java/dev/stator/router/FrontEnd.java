@@ -36,7 +36,9 @@ record FrontEnd(OperationRunner operations, HttpAccess access) {
     return new FrontEnd(
         new OperationRunner(services, signatures, registry),
         new HttpAccess(config.origins(), new QueryRunner(signatures, iam, null, null), null)
-            .withHosts(new AllowedHosts(() -> ConsoleWiring.hostNames(config, /* hasNamespaces= */ false))));
+            .withHosts(
+                new AllowedHosts(
+                    () -> ConsoleWiring.hostNames(config, /* hasNamespaces= */ false))));
   }
 
   static FrontEnd secure(

@@ -45,7 +45,6 @@ import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.observe.Health;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -135,7 +134,6 @@ public final class Router implements AutoCloseable {
   public static Router start(
       RouterConfig config, CollectorRegistry registry, Health health, @Nullable String az)
       throws IOException {
-    requireLoopbackUnlessInsecure(config);
     var versionFile = VersionFile.open(config.data(), /* fsync= */ true);
     DurableFile.createDirectories(config.data(), /* fsync= */ true);
     versionFile.tryRepairFiles();
@@ -332,18 +330,6 @@ public final class Router implements AutoCloseable {
   /** A TLS connection needs up to twice the memory of a plain one. */
   private static HttpLimits httpLimits(RouterConfig config) {
     return HttpLimits.forHeap(config.memory().routerHeapBytes() / (config.https() ? 2 : 1));
-  }
-
-  private static void requireLoopbackUnlessInsecure(RouterConfig config) throws IOException {
-    if (!config.security().enabled()
-        && !config.insecure()
-        && !InetAddress.getByName(config.bind()).isLoopbackAddress()) {
-      throw new IOException(
-          "A router without --security-dir verifies no signatures, so it listens only on loopback."
-              + " Use 127.0.0.1, or add --insecure to let every client that reaches "
-              + config.bind()
-              + " read and write all data.");
-    }
   }
 
   /** Fails if this router has the wrong master key or does not support the cluster's version. */

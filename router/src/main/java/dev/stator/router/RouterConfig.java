@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param data folder for the last known map of the cluster
  * @param host name under which this router is known
- * @param bind address to listen on; other than loopback only with {@code security} or {@code
- *     insecure}
+ * @param bind address to listen on
  * @param port port to listen on; 0 picks a free one
  * @param advertisedEndpoint the result of DescribeEndpoints, or empty for this router's address
  * @param controlPlane host:port of each member of the control plane
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  *     another replica
  * @param eventualReadsFromLeader eventually consistent reads go to leaders, too: a laptop's tests
  *     see their own writes
- * @param insecure listen on an address that others reach, although signatures are not verified
  * @param localTriggers whether triggers may run commands and write files on this machine
  * @param memory the budget of this process
  * @param admissionLimit the cost in flight at which requests wait; if empty, it follows the CPU use
@@ -55,7 +53,6 @@ public record RouterConfig(
     String region,
     Duration electionTimeout,
     boolean eventualReadsFromLeader,
-    boolean insecure,
     LocalTriggers localTriggers,
     MemoryBudget memory,
     OptionalLong admissionLimit,
@@ -133,7 +130,6 @@ public record RouterConfig(
         DEFAULT_REGION,
         Duration.ofSeconds(1),
         false,
-        false,
         LocalTriggers.ON,
         MemoryBudget.forRouter(MemoryBudget.heapBytes()),
         OptionalLong.empty(),
@@ -159,7 +155,6 @@ public record RouterConfig(
         region,
         electionTimeout,
         eventualReadsFromLeader,
-        insecure,
         localTriggers,
         memory,
         admissionLimit,

@@ -110,6 +110,10 @@ public record Topology(
         .toList();
   }
 
+  private List<String> serverSecurityFlags() {
+    return securityDirectory == null ? List.of("--insecure") : securityFlags();
+  }
+
   private List<String> securityFlags() {
     return securityDirectory == null
         ? List.of()
@@ -161,7 +165,7 @@ public record Topology(
     for (int i = 1; i <= routers; i++) {
       members.add(router(i, data.apply("r" + i)));
     }
-    return members.stream().map(member -> member.with(securityFlags())).toList();
+    return members.stream().map(member -> member.with(serverSecurityFlags())).toList();
   }
 
   /** host:port of every control-plane member, separated by commas. */
@@ -184,7 +188,7 @@ public record Topology(
     arguments.addAll(List.of("--internal-port=" + SERVICE_PORT, "--port=" + HTTP_PORT));
     arguments.addAll(
         List.of("--initial-nodes=" + storageNodes, "--split-new-tables=" + splitNewTables));
-    arguments.addAll(securityDirectory == null ? List.of("--insecure") : securityFlags());
+    arguments.addAll(serverSecurityFlags());
     arguments.addAll(election());
     arguments.addAll(controlPlaneFlags);
     arguments.addAll(storageFlags);
@@ -240,9 +244,6 @@ public record Topology(
     arguments.addAll(List.of("--host", address, "--port", Integer.toString(HTTP_PORT)));
     if (routers == zones) {
       arguments.addAll(List.of("--az", zone(number)));
-    }
-    if (securityDirectory == null) {
-      arguments.add("--insecure");
     }
     arguments.addAll(List.of("--metrics-port", Integer.toString(METRICS_PORT)));
     arguments.addAll(election());

@@ -48,13 +48,11 @@ public record LocalConfig(
    * The router's settings.
    *
    * @param bind the address that the API port listens on; internal ports stay on loopback
-   * @param insecure has no effect on a secure cluster
    * @param realLag whether eventually consistent reads may go to followers
    */
   public record Api(
       String host,
       String bind,
-      boolean insecure,
       String account,
       boolean realLag,
       OriginRules origins,
@@ -138,7 +136,6 @@ public record LocalConfig(
         new Api(
             "127.0.0.1",
             "127.0.0.1",
-            /* insecure= */ false,
             RouterConfig.DEFAULT_ACCOUNT,
             /* realLag= */ false,
             OriginRules.DEFAULT,

@@ -32,7 +32,6 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         config.region(),
         ELECTION_TIMEOUT,
         !config.api().realLag(),
-        config.api().insecure() && config.securityDirectory() == null,
         RouterConfig.LocalTriggers.ON,
         memory,
         /* admissionLimit= */ OptionalLong.empty(),

@@ -21,6 +21,7 @@ import dev.stator.deploy.role.options.StartupSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
+import dev.stator.deploy.settings.SettingsException;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
 import dev.stator.model.cluster.ClusterImage;
@@ -128,6 +129,7 @@ final class ControlPlaneRole implements Role {
                 ID,
                 AZ,
                 HOST,
+                SharedSettings.INSECURE,
                 SERVICE_PORT.withDefault(7100),
                 RAFT_PORT.withDefault(7101),
                 MEMBERS,
@@ -214,21 +216,48 @@ final class ControlPlaneRole implements Role {
     VersionFile.requireSupported(config.data());
     DataDirectory.requireWritable(config.data());
     process.checkSecurity(config.data(), warnings);
-    boolean awaitsRestore = settings.get(AWAIT_RESTORE);
-    var record = settings.find(memberRecord).map(file -> new MemberRecord(file, config.data()));
-    if (record.isPresent()) {
-      record
-          .get()
-          .check(
-              process.dataRoot(config.data()),
-              !awaitsRestore && !config.rejoins() && config.join().isEmpty());
+    var record = findRecord(settings, config.data(), process.dataRoot(config.data()), warnings);
+    boolean mayFormCluster =
+        !settings.get(AWAIT_RESTORE) && !config.rejoins() && config.join().isEmpty();
+    var refusal =
+        record.filter(each -> mayFormCluster && each.isDataMissing()).map(MemberRecord::refusal);
+    if (refusal.isPresent()) {
+      // Unless the operator has named a record, a replaced disk must still rejoin unattended.
+      if (!config.autoRejoins() || settings.isSet(memberRecord)) {
+        throw refusal.get();
+      }
+      warnings.accept(
+          "%s It rejoins a leader, but forms no new cluster. %s"
+              .formatted(refusal.get().getMessage(), refusal.get().remedy()));
     }
+    boolean awaitsRestore = settings.get(AWAIT_RESTORE) || refusal.isPresent();
     return () -> {
       var delay = config.autoRejoins() ? unattendedFoundingDelay(config.members()) : foundingDelay;
       var supervisor = start(settings, config, awaitsRestore, delay, process);
       record.ifPresent(each -> each.writeOnceUsed(supervisor.joined()));
       return supervisor;
     };
+  }
+
+  /** The trial clusters of other commands have no record, so that deleting them is enough. */
+  private Optional<MemberRecord> findRecord(
+      Settings settings, Path memberData, Path dataRoot, Consumer<String> warnings)
+      throws IOException {
+    var given = settings.find(memberRecord).map(file -> new MemberRecord(file, memberData));
+    if (given.isEmpty() && environment.parentCommand().isPresent()) {
+      return Optional.empty();
+    }
+    var record = given.orElseGet(() -> MemberRecord.byDefault(environment, memberData));
+    if (!record.isInside(dataRoot)) {
+      return Optional.of(record);
+    }
+    if (given.isPresent()) {
+      throw new SettingsException("--member-record must be outside --data, on another disk.");
+    }
+    warnings.accept(
+        "%s is inside --data, so a start without the data disk may form a new cluster. Set --member-record to a file on another disk."
+            .formatted(record.file()));
+    return Optional.empty();
   }
 
   /** Returns how long the nodes of an existing cluster may take to call replaced members. */

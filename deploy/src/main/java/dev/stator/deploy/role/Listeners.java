@@ -83,21 +83,18 @@ final class Listeners {
     }
   }
 
-  /** Only the roles that serve the API need {@code --insecure}. The others start with a warning. */
+  /**
+   * All ports of a process listen on one address, so this check covers every port of every role.
+   */
   private void checkExposure(InetAddress resolved, boolean secure, Consumer<String> warnings) {
     if (secure || resolved.isLoopbackAddress() || exposureChecked) {
       return;
     }
     exposureChecked = true;
-    var insecure = settings.find(SharedSettings.INSECURE);
     String risk =
-        (insecure.isPresent()
-                ? "Request signatures are not verified"
-                : "The gRPC and Raft ports obey every caller")
-            + ", so any client that reaches "
-            + bind
-            + " can read and write all data.";
-    if (!insecure.orElse(true)) {
+        "Callers are not authenticated, so any client that reaches %s can read and write all data."
+            .formatted(bind);
+    if (!settings.get(SharedSettings.INSECURE)) {
       throw new StartException(
           risk,
           "Use %s 127.0.0.1, give --security-dir (see 'stator init'), or add --insecure to allow this."
@@ -153,7 +150,8 @@ final class Listeners {
     try {
       return port == 0
           ? null
-          : ObservabilityServer.start("127.0.0.1", bind, port, new CollectorRegistry(), health, security);
+          : ObservabilityServer.start(
+              "127.0.0.1", bind, port, new CollectorRegistry(), health, security);
     } catch (IOException inUse) {
       return null;
     }

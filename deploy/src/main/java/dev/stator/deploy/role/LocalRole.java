@@ -104,8 +104,9 @@ final class LocalRole implements Role {
 
   @Override
   public SettingsSchema schema() {
-    // A published port cannot reach a container's loopback interface.
-    boolean inContainer = environment.containerVolume().isPresent();
+    // A published port cannot reach a container's loopback interface, and publishing is the user's
+    // decision to expose it.
+    boolean inContainer = environment.hasContainerNetwork();
     return new SettingsSchema(
         "local",
         "Runs a whole cluster in one process, for development and tests.",
@@ -200,7 +201,6 @@ final class LocalRole implements Role {
             new LocalConfig.Api(
                 AddressSettings.advertised(settings),
                 AddressSettings.bind(settings),
-                settings.get(INSECURE),
                 settings.get(ACCOUNT),
                 settings.get(LAG).equals("real"),
                 OriginSettings.read(settings),

@@ -228,7 +228,6 @@ final class RouterRole implements Role {
         settings.get(REGION),
         settings.get(ELECTION_TIMEOUT),
         /* eventualReadsFromLeader= */ false,
-        settings.get(INSECURE) && !process.isSecure(),
         localTriggers(settings),
         process.memory(MemoryBudget::forRouter),
         AdmissionSettings.read(settings),

@@ -93,6 +93,7 @@ final class StorageNodeRole implements Role {
                 storedInIdentity(AZ),
                 storedInIdentity(REGION).withStoredDefault(this::recordedRegion),
                 HOST,
+                SharedSettings.INSECURE,
                 SERVICE_PORT,
                 RAFT_PORT,
                 REPLACES,

@@ -20,7 +20,7 @@ public record Environment(Map<String, String> variables, Path workingDirectory, 
   /** Variables of the launcher, the client commands, trigger commands and the chaos tests. */
   private static final Pattern TOOL_VARIABLE =
       Pattern.compile(
-          "STATOR_(CONFIG|JAVA_OPTS|NO_BUILD|NO_JDK_DOWNLOAD|JDK_MIRROR|DEBUG|NAMESPACE|CONNECT_TIMEOUT|LAB|LAB_FAULTS|LAUNCHER|RUN_DIR|CONTAINER_VOLUME|PARENT_COMMAND|TRIGGER|SHARD|CHAOS_.*)");
+          "STATOR_(CONFIG|JAVA_OPTS|NO_BUILD|NO_JDK_DOWNLOAD|JDK_MIRROR|DEBUG|NAMESPACE|CONNECT_TIMEOUT|LAB|LAB_FAULTS|LAUNCHER|RUN_DIR|CONTAINER_VOLUME|HOST_NETWORK|PARENT_COMMAND|TRIGGER|SHARD|CHAOS_.*)");
 
   /** Kubernetes sets these for every Service whose name starts with "stator". */
   private static final Pattern SERVICE_LINK_NAME =
@@ -46,6 +46,21 @@ public record Environment(Map<String, String> variables, Path workingDirectory, 
   /** Returns the data volume if this process runs in the container image. */
   public Optional<String> containerVolume() {
     return variable("STATOR_CONTAINER_VOLUME");
+  }
+
+  /** Whether this process runs in the container image, and does not share the host's network. */
+  public boolean hasContainerNetwork() {
+    return containerVolume().isPresent()
+        && !variable("STATOR_HOST_NETWORK").equals(Optional.of("true"));
+  }
+
+  /** Returns the user's directory for state that must outlast a data disk. */
+  public Path stateDirectory() {
+    return variable("XDG_STATE_HOME")
+        .map(Path::of)
+        .filter(Path::isAbsolute)
+        .orElseGet(() -> path("~/.local/state"))
+        .resolve("stator");
   }
 
   /** Parses a path: expands {@code ~} and variables, and resolves it in the working directory. */

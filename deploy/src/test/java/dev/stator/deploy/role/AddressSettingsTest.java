@@ -29,7 +29,7 @@ class AddressSettingsTest extends RoleFixture {
           """
           local --bind 0.0.0.0                         | 1 | Use --bind 127.0.0.1
           local --host 127.0.0.1 --bind ::             | 1 | add --insecure
-          control-plane --host 127.0.0.1 --bind ::     | 0 | THIS PROCESS IS NOT SECURED
+          control-plane --host 127.0.0.1 --bind ::     | 1 | add --insecure
           local --host no..host                        | 1 | cannot be resolved
           control-plane --host no..host                | 0 | The server will wait for it
           local --bind 0.0.0.0:80                      | 2 | without a scheme or port

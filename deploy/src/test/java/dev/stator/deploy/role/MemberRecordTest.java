@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.deploy.role.check.MemberRecord;
+import dev.stator.deploy.settings.Environment;
 import dev.stator.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,27 @@ class MemberRecordTest extends RoleFixture {
     for (String flag : List.of(" --rejoin", " --await-restore")) {
       assertEquals(0, check(command + flag).exitCode(), flag);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {MEMBERS, SERVER})
+  void eachDataDirectoryHasARecordByDefault(String command) throws IOException {
+    var data = directory.resolve(command.equals(SERVER) ? "d/control-plane" : "d");
+    var record = MemberRecord.byDefault(new Environment(variables, directory), data);
+    record.writeOnceUsed(CompletableFuture.completedFuture(null));
+    assertTrue(record.file().startsWith(path("home/.local/state/stator")));
+
+    check(command).assertMessage(1, "delete " + record.file());
+    check(command + " --auto-rejoin").assertMessage(0, "forms no new cluster");
+    check(command + " --auto-rejoin --member-record " + record.file()).assertMessage(1, "Mount");
+    assertEquals(0, check(command.replace("--data d", "--data other")).exitCode());
+    check(command.replace("--data d", "--data home")).assertMessage(0, "Set --member-record");
+
+    variables.put("XDG_STATE_HOME", path("state"));
+    assertEquals(0, check(command).exitCode());
+    variables.remove("XDG_STATE_HOME");
+    variables.put("STATOR_PARENT_COMMAND", "cluster");
+    assertEquals(0, check(command).exitCode());
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,9 +36,19 @@ class SecuritySettingsTest extends RoleFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"local --insecure", "control-plane", ZONED_NODE, ROUTER + " --insecure"})
-  void anOpenProcessWarnsOnlyBeyondLoopback(String role) {
-    check(role + " --host 0.0.0.0").assertMessage(0, "THIS PROCESS IS NOT SECURED");
+  @ValueSource(
+      strings = {
+        "local",
+        "control-plane",
+        ZONED_NODE,
+        ROUTER,
+        "server --az A --join 127.0.0.1,127.0.0.2,127.0.0.3"
+      })
+  void anOpenProcessListensBeyondLoopbackOnlyWithInsecure(String role) {
+    for (String address : List.of("0.0.0.0", "::", "192.0.2.1")) {
+      check(role + " --bind " + address).assertMessage(1, "add --insecure");
+    }
+    check(role + " --bind 0.0.0.0 --insecure").assertMessage(0, "THIS PROCESS IS NOT SECURED");
     assertEquals("", check(role).err());
   }
 
@@ -88,12 +99,12 @@ class SecuritySettingsTest extends RoleFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"local --insecure", "control-plane", ZONED_NODE, ROUTER + " --insecure"})
+  @ValueSource(strings = {"local", "control-plane", ZONED_NODE, ROUTER})
   void onlyAnOpenProcessOnLoopbackSimulatesFaults(String role) {
     variables.put("STATOR_LAB_FAULTS", path("faults"));
     String ignored = "STATOR_LAB_FAULTS is ignored";
     check(role + " --security-dir home/keys").assertMessage(0, ignored);
-    check(role + " --bind 0.0.0.0").assertMessage(0, ignored);
+    check(role + " --bind 0.0.0.0 --insecure").assertMessage(0, ignored);
     check(role).assertMessage(0, "simulates the disk and link faults in " + path("faults"));
   }
 }

@@ -99,7 +99,7 @@ class ServerRoleTest {
     assertTrue(Files.exists(directory.resolve("0/audit/audit.log")));
     assertMetricsAreDistinct(running.get("server0"));
 
-    loseDisks(2);
+    loseMachines(2);
     var refusal = assertThrows(ExecutionException.class, () -> awaitReady(List.of(server(2, ""))));
     assertTrue(refusal.getMessage().contains("add --rejoin"), refusal.toString());
     assertFalse(Files.exists(directory.resolve("2/storage-node")));
@@ -121,6 +121,15 @@ class ServerRoleTest {
       assertFalse(Files.exists(directory.resolve(i + "")), "nothing is written");
     }
     closeAll();
+
+    var unattended = server(0, "--auto-rejoin");
+    var health = running.get("server0").health;
+    Await.until("the member waits", () -> health.notReadyBecause().containsKey("member"));
+    assertTrue(
+        health.notReadyBecause().toString().contains("metadata restore"),
+        health.notReadyBecause().toString());
+    unattended.cancel(true);
+    loseDisks(0);
 
     move("disk1", "0");
     var swapped = assertThrows(StartException.class, () -> recordedServer(0));
@@ -145,6 +154,7 @@ class ServerRoleTest {
     closeAll();
     for (int i = 0; i < 3; i++) {
       move(i + "", "disk" + i);
+      DurableFile.delete(directory.resolve("home" + i));
     }
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
     createTable();
@@ -164,7 +174,7 @@ class ServerRoleTest {
   }
 
   private Future<String> recordedServer(int machine) throws IOException {
-    return server(machine, "--initial-partitions 1 --member-record record" + machine);
+    return server(machine, "--initial-partitions 1");
   }
 
   private void move(String from, String to) throws IOException {
@@ -207,13 +217,13 @@ class ServerRoleTest {
   void emptyServersFormNoClusterWhileAnotherServerSurvives() throws Exception {
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, ""), server(3, "")));
     createTable();
-    loseDisks(0, 1);
+    loseMachines(0, 1);
     for (var start : List.of(server(0, ""), server(1, ""))) {
       var refusal = assertThrows(ExecutionException.class, () -> awaitReady(List.of(start)));
       assertTrue(refusal.getMessage().contains("has run before"), refusal.toString());
     }
 
-    loseDisks(0, 1, 2);
+    loseMachines(0, 1, 2);
     var waits = new AtomicBoolean();
     var log = Logger.getLogger("dev.stator.control.MemberAdmission");
     log.setLevel(Level.WARNING); // A command in this JVM may have raised the default level.
@@ -233,6 +243,13 @@ class ServerRoleTest {
     } finally {
       log.setFilter(null);
       log.setLevel(null);
+    }
+  }
+
+  private void loseMachines(int... machines) throws IOException {
+    loseDisks(machines);
+    for (int machine : machines) {
+      DurableFile.delete(directory.resolve("home" + machine));
     }
   }
 
@@ -365,6 +382,7 @@ class ServerRoleTest {
                 "false",
                 "STATOR_ELECTION_TIMEOUT_MS",
                 "2000"));
+    variables.put("HOME", directory.resolve("home" + machine).toString());
     if (keys != null) {
       variables.put("STATOR_SECURITY_DIR", keys.path().toString());
     }

@@ -206,6 +206,9 @@ class SettingsTest extends RoleFixture {
     assertEquals(path("db"), check("local", "data = db").value("data"));
     assertEquals("0.0.0.0", check("local -inMemory").value("host"));
     check(ROUTER + " --host 0.0.0.0").assertMessage(1, "add --insecure");
+    variables.put("STATOR_HOST_NETWORK", "true");
+    assertEquals("127.0.0.1", check("local").value("host"));
+    check("local --host 0.0.0.0").assertMessage(1, "add --insecure");
     write("stator-data/node-a/identity", "");
     write("stator-data/control-plane/member", "");
     assertEquals(path("stator-data"), check("local").value("data"));

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -61,6 +62,9 @@ public final class TestProcess implements AutoCloseable {
     // A command without an endpoint must not find the routers of another test JVM.
     var registry = Checkout.ROOT.resolve("target/run/" + ProcessHandle.current().pid());
     environment.put("STATOR_RUN_DIR", registry.toString());
+    // Each command is a new machine, whose member record stays out of the user's home directory.
+    environment.put(
+        "XDG_STATE_HOME", Checkout.ROOT.resolve("target/state/" + UUID.randomUUID()).toString());
     return builder;
   }
 

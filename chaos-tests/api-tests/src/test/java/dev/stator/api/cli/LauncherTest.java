@@ -41,7 +41,11 @@ class LauncherTest {
     for (String command : List.of(defaultCommand, "-jar DynamoDBLocal.jar -sharedDb")) {
       new UserShell(home)
           .expect(
-              variable + "=$HOME/volume stator " + command + " --check-config",
+              "STATOR_HOST_NETWORK=false "
+                  + variable
+                  + "=$HOME/volume stator "
+                  + command
+                  + " --check-config",
               "host = 0.0.0.0",
               "port = 8000",
               "/volume ");

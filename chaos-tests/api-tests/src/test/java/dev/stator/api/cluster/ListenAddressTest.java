@@ -51,7 +51,10 @@ class ListenAddressTest {
   @Slow
   void aNewNodeMayNotAdvertiseAWildcardToAnotherMachine() {
     try (var node =
-        start("storage-node --az=A --host=0.0.0.0 --control-plane=" + OTHER_MACHINE + ":7100")) {
+        start(
+            "storage-node --az=A --host=0.0.0.0 --insecure --control-plane="
+                + OTHER_MACHINE
+                + ":7100")) {
       var result = node.awaitExit(Await.TIMEOUT);
       assertEquals(1, result.exitCode(), result.output());
       assertTrue(result.output().contains("add --bind 0.0.0.0"), result.output());
@@ -64,7 +67,9 @@ class ListenAddressTest {
     try (var _ = start("control-plane --host=::1 --members=c1=[::1]:7101:7100");
         var _ = start("storage-node --az=A --host=::1 --control-plane=[::1]:7100");
         var _ = start("storage-node --az=B --host=[::1] --control-plane=[::1]:7100");
-        var _ = start("storage-node --az=C --host=::1 --bind=:: --control-plane=[::1]:7100");
+        var _ =
+            start(
+                "storage-node --az=C --host=::1 --bind=:: --insecure --control-plane=[::1]:7100");
         var _ =
             start("router --bind=:: --insecure --control-plane=[::1]:7100 --metrics-port=7302")) {
       Await.until("the router is ready", () -> network.get("::1", 7302, "/ready").status() == 200);

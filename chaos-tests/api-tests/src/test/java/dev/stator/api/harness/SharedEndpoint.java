@@ -66,7 +66,13 @@ final class SharedEndpoint implements AutoCloseable {
                 store.toString(),
                 SETTINGS)
             : LocalStator.inMemory(
-                "--split-new-tables", partitions, "--cors", "*", "--object-store", store.toString(), SETTINGS);
+                "--split-new-tables",
+                partitions,
+                "--cors",
+                "*",
+                "--object-store",
+                store.toString(),
+                SETTINGS);
     return new SharedEndpoint(cluster, cluster.endpoint(), new StoreDirectory(store));
   }
 

@@ -313,6 +313,9 @@ class ChartTemplateTest {
   void anOpenClusterMountsNoSecretAndProbesOverHttp() {
     String text = render("--set=security.enabled=false");
     assertContains(text, "--insecure", "scheme: HTTP}");
+    assertEquals(
+        text.split("kind: StatefulSet\\s+metadata", -1).length,
+        text.split("STATOR_INSECURE", -1).length);
     assertFalse(text.matches("(?si).*(secret|https).*"), text);
   }
 

@@ -69,7 +69,8 @@ final class MistakePlanner {
       case WRONG_MASTER_KEY ->
           usual.withMember(member.with(SECURITY_DIR, keysWithOtherMasterKey().toString()));
       case NO_KEYS -> usual.withMember(withoutKeys(member));
-      case PREVIOUS_BINARY -> usual.withProgram(Program.lastRelease());
+      case PREVIOUS_BINARY ->
+          usual.withProgram(Program.lastRelease()).withMember(forLastRelease(member));
     };
   }
 
@@ -128,11 +129,17 @@ final class MistakePlanner {
     return topology.zone(Integer.parseInt(member.name().substring(1)) + 1);
   }
 
-  private MemberSpec withoutKeys(MemberSpec member) {
-    var open = member.without(SECURITY_DIR);
-    return topology.combined() || topology.routerNames().contains(member.name())
-        ? open.with(List.of("--insecure"))
-        : open;
+  private static MemberSpec withoutKeys(MemberSpec member) {
+    return member.without(SECURITY_DIR).with(List.of("--insecure"));
+  }
+
+  /** In 0.5.0, a member and a storage node have no --insecure, and need none. */
+  private MemberSpec forLastRelease(MemberSpec member) {
+    var arguments = new ArrayList<>(member.arguments());
+    if (!topology.combined() && !topology.routerNames().contains(member.name())) {
+      arguments.remove("--insecure");
+    }
+    return new MemberSpec(member.name(), member.address(), arguments);
   }
 
   private Path otherKeys() throws IOException {

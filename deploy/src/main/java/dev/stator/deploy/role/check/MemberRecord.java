@@ -2,7 +2,6 @@ package dev.stator.deploy.role.check;
 
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
-import dev.stator.deploy.settings.SettingsException;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
 
@@ -21,31 +21,43 @@ import org.slf4j.LoggerFactory;
  * @param data the member's data directory
  */
 public record MemberRecord(Path file, Path data) {
+
   public static Setting<Path> setting(Environment environment) {
     return Setting.of(
         "member-record",
         "FILE",
         environment::path,
-        "A file outside the data disk that the member creates. While it exists, an empty --data forms no new cluster.");
+        "A file outside the data disk that the member creates. While it exists, an empty --data forms no new cluster."
+            + " Default: a file for each --data in ~/.local/state/stator/members.");
   }
 
   /**
-   * Refuses a start on the wrong disk, before anything is written to it.
-   *
-   * @param dataRoot the value of {@code --data}, which is a parent of {@link #data} on a server
-   * @param mayFormCluster whether the settings let an empty member form a cluster
+   * Returns the record of a member without {@code --member-record}. Its name depends on the path as
+   * given, because a symbolic link may resolve only while the disk is mounted.
    */
-  public void check(Path dataRoot, boolean mayFormCluster) throws IOException {
-    if (realPath(file).startsWith(realPath(dataRoot))) {
-      throw new SettingsException("--member-record must be outside --data, on another disk.");
-    }
-    if (mayFormCluster && Files.exists(file) && isUnused()) {
-      throw new StartException(
-          "%s has no data, but %s shows that a control plane member has run on this machine."
-              .formatted(data, file),
-          "Mount the data disk, or correct --data. If the disk is lost for good, see docs/operate/recovery/disks.md. To start a new, empty cluster, delete %s."
-              .formatted(file));
-    }
+  public static MemberRecord byDefault(Environment environment, Path data) {
+    byte[] path = data.toAbsolutePath().normalize().toString().getBytes(StandardCharsets.UTF_8);
+    String name = UUID.nameUUIDFromBytes(path).toString();
+    return new MemberRecord(environment.stateDirectory().resolve("members", name), data);
+  }
+
+  /** Whether the file would disappear with a directory. */
+  public boolean isInside(Path directory) throws IOException {
+    return realPath(file).startsWith(realPath(directory));
+  }
+
+  /** Whether a member has run here, but its data is missing. */
+  public boolean isDataMissing() {
+    return Files.exists(file) && isUnused();
+  }
+
+  /** Returns the refusal of a start for which {@link #isDataMissing} is true. */
+  public StartException refusal() {
+    return new StartException(
+        "%s has no data, but %s shows that a control plane member has run on this machine."
+            .formatted(data, file),
+        "Mount the data disk, or correct --data. If the disk is lost for good and the other members have a leader, add --rejoin; otherwise see docs/operate/recovery/disks.md. To start a new, empty cluster, delete %s and start again."
+            .formatted(file));
   }
 
   /** Resolves the symbolic links in the part of a path that exists. */
@@ -88,7 +100,7 @@ public record MemberRecord(Path file, Path data) {
     } catch (IOException e) {
       LoggerFactory.getLogger(MemberRecord.class)
           .warn(
-              "Cannot create {}, so a start without the data disk may form a new cluster. Correct --member-record and restart: {}",
+              "Cannot create {}, so a start without the data disk may form a new cluster. Set --member-record to a writable file outside that disk, and restart: {}",
               file,
               e.toString());
     }

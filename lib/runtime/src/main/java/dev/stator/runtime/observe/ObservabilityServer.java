@@ -39,7 +39,12 @@ public final class ObservabilityServer implements AutoCloseable {
    * @param port 0 picks a free one
    */
   public static ObservabilityServer start(
-      String host, String name, int port, CollectorRegistry registry, Health health, Security security)
+      String host,
+      String name,
+      int port,
+      CollectorRegistry registry,
+      Health health,
+      Security security)
       throws IOException {
     var tls = security.enabled() ? new MetricsTls(security) : null;
     HttpServer server;
@@ -51,18 +56,20 @@ public final class ObservabilityServer implements AutoCloseable {
     }
     DefaultExports.register(registry);
     var metrics = new MetricsPage(registry);
-    var contexts = List.of(server.createContext(
-        "/metrics",
-        exchange -> {
-          if (tls == null || tls.mayReadMetrics(exchange)) {
-            answerMetrics(exchange, metrics);
-          } else {
-            answer(exchange, 403, "text/plain; charset=utf-8", MetricsTls.DENIAL);
-          }
-        }),
-    server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause())),
-    server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint())),
-    server.createContext("/", exchange -> answerRoot(exchange, health)));
+    var contexts =
+        List.of(
+            server.createContext(
+                "/metrics",
+                exchange -> {
+                  if (tls == null || tls.mayReadMetrics(exchange)) {
+                    answerMetrics(exchange, metrics);
+                  } else {
+                    answer(exchange, 403, "text/plain; charset=utf-8", MetricsTls.DENIAL);
+                  }
+                }),
+            server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause())),
+            server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint())),
+            server.createContext("/", exchange -> answerRoot(exchange, health)));
     if (tls == null) {
       var filter = new BrowserFilter(List.of(host, name));
       contexts.forEach(context -> context.getFilters().add(filter));

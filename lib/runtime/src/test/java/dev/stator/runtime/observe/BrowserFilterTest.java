@@ -28,10 +28,12 @@ class BrowserFilterTest {
     var health = new Health();
     health.requireToBeReady("test", () -> null);
     try (var server =
-        ObservabilityServer.start("127.0.0.1", "db1", 0, new CollectorRegistry(), health, Security.NONE)) {
+        ObservabilityServer.start(
+            "127.0.0.1", "db1", 0, new CollectorRegistry(), health, Security.NONE)) {
       for (String path : List.of("/", "/health", "/ready", "/metrics")) {
         try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
-          String request = "GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n\r\n".formatted(path, host, header);
+          String request =
+              "GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n\r\n".formatted(path, host, header);
           socket.getOutputStream().write(request.getBytes(US_ASCII));
           var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
           assertTrue(response.startsWith("HTTP/1.1 " + status), response);

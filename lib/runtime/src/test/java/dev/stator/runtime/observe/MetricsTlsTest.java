@@ -43,7 +43,9 @@ class MetricsTlsTest {
     directory = SecurityDirectory.create(temp.resolve("security"));
     node =
         Security.open(directory.path(), STORAGE_NODE, InstantSource.system()).withAudit(audit::add);
-    server = ObservabilityServer.start("127.0.0.1", "db", 0, new CollectorRegistry(), new Health(), node);
+    server =
+        ObservabilityServer.start(
+            "127.0.0.1", "db", 0, new CollectorRegistry(), new Health(), node);
   }
 
   @AfterEach

@@ -1,6 +1,7 @@
 package dev.stator.router.request.http;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.router.console.AllowedHosts;
 import dev.stator.router.console.ConsoleApi;
 import dev.stator.router.request.dispatch.PageGuard;
 import dev.stator.router.request.dispatch.QueryRunner;
@@ -8,7 +9,6 @@ import dev.stator.router.security.audit.AuditedOperation;
 import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.origin.OriginRules;
-import dev.stator.router.console.AllowedHosts;
 import dev.stator.runtime.net.Browsers;
 import dev.stator.runtime.net.Hosts;
 import java.util.List;
@@ -57,7 +57,10 @@ public record HttpAccess(
    * because the page has no credentials.
    */
   @Nullable String hostRefusal(HttpRequest request) {
-    if (secure != null || !request.isGetOrHead() || request.has("origin") || !Browsers.sent(request::header)) {
+    if (secure != null
+        || !request.isGetOrHead()
+        || request.has("origin")
+        || !Browsers.sent(request::header)) {
       return null;
     }
     var host = request.clientHost().toLowerCase(Locale.ROOT);
@@ -91,7 +94,8 @@ public record HttpAccess(
     var message =
         origin.equals("null")
             ? "Pages without an origin, such as local files, are not allowed. Serve the page from a web server, whose origin --cors can list."
-            : "The origin '%s' is not allowed. Add it to the router's --cors setting.".formatted(origin);
+            : "The origin '%s' is not allowed. Add it to the router's --cors setting."
+                .formatted(origin);
     if (secure != null) {
       var failure =
           new AuthenticationException(

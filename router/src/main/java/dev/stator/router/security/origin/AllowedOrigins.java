@@ -27,7 +27,8 @@ public record AllowedOrigins(Set<String> origins, boolean loopback) {
   }
 
   /**
-   * Parses origins, {@code *}, or {@code none}, which excludes loopback. An origin without a scheme means HTTP and HTTPS.
+   * Parses origins, {@code *}, or {@code none}, which excludes loopback. An origin without a scheme
+   * means HTTP and HTTPS.
    *
    * @throws IllegalArgumentException with a message that completes "cors ..."
    */

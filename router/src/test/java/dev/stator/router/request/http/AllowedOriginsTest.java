@@ -1,25 +1,25 @@
 package dev.stator.router.request.http;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.router.console.AllowedHosts;
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.router.security.origin.AllowedOrigins;
 import dev.stator.router.security.origin.OriginRules;
 import dev.stator.router.security.origin.TrustedProxies;
 import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
-import dev.stator.router.console.AllowedHosts;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +32,9 @@ class AllowedOriginsTest {
     var origins = AllowedOrigins.parse(List.of("https://app.example"));
     try (var client = HttpClient.newHttpClient();
         var endpoint =
-start(router, new HttpAccess(new OriginRules(origins, TrustedProxies.NONE), null, null))) {
+            start(
+                router,
+                new HttpAccess(new OriginRules(origins, TrustedProxies.NONE), null, null))) {
       var url = "http://127.0.0.1:" + endpoint.port();
       for (var origin : List.of("https://other.example", "null", "http://localhost.example")) {
         for (var method : List.of("POST", "OPTIONS", "GET")) {
@@ -100,7 +102,8 @@ start(router, new HttpAccess(new OriginRules(origins, TrustedProxies.NONE), null
       socket.getOutputStream().write(request.replace("\n", "\r\n").getBytes(US_ASCII));
       var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
       assertTrue(response.startsWith("HTTP/1.1 " + status), response);
-      assertEquals(status == 403 && line.startsWith("GET"), response.contains("--console-hosts"), response);
+      assertEquals(
+          status == 403 && line.startsWith("GET"), response.contains("--console-hosts"), response);
     }
   }
 

@@ -330,14 +330,18 @@ class HttpEndpointTest {
             HttpResponse.BodyHandlers.ofString());
     assertEquals(200, preflight.statusCode());
     assertEquals("", preflight.body());
-    assertEquals("http://localhost:5173", preflight.headers().firstValue("Access-Control-Allow-Origin").orElseThrow());
+    assertEquals(
+        "http://localhost:5173",
+        preflight.headers().firstValue("Access-Control-Allow-Origin").orElseThrow());
     assertEquals(
         "dog", preflight.headers().firstValue("Access-Control-Allow-Methods").orElseThrow());
     assertEquals(
         "a, b", preflight.headers().firstValue("Access-Control-Allow-Headers").orElseThrow());
     assertEquals("172800", preflight.headers().firstValue("Access-Control-Max-Age").orElseThrow());
     var call = post(bytes("{}"), "Origin", "http://localhost:5173");
-    assertEquals("http://localhost:5173", call.headers().firstValue("Access-Control-Allow-Origin").orElseThrow());
+    assertEquals(
+        "http://localhost:5173",
+        call.headers().firstValue("Access-Control-Allow-Origin").orElseThrow());
     assertTrue(call.headers().firstValue("Access-Control-Max-Age").isEmpty());
     assertTrue(post(bytes("{}")).headers().firstValue("Access-Control-Allow-Origin").isEmpty());
   }

@@ -63,7 +63,14 @@ class OriginRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"http://localhost:5173", "https://127.0.0.2", "http://[::1]:80", "http://app.localhost", "tauri://localhost"})
+  @ValueSource(
+      strings = {
+        "http://localhost:5173",
+        "https://127.0.0.2",
+        "http://[::1]:80",
+        "http://app.localhost",
+        "tauri://localhost"
+      })
   void onlyAnOpenRouterAllowsLoopbackUnlessTheListHasNone(String origin) {
     var listed = AllowedOrigins.parse(List.of("https://app.example"));
     assertTrue(AllowedOrigins.DEFAULT.allows(origin, /* secure= */ false));
@@ -75,7 +82,16 @@ class OriginRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"null", "", "http://localhost.example", "http://127.0.0.1.example", "http://notlocalhost", "http://localhost@app.example", "http://192.0.2.1"})
+  @ValueSource(
+      strings = {
+        "null",
+        "",
+        "http://localhost.example",
+        "http://127.0.0.1.example",
+        "http://notlocalhost",
+        "http://localhost@app.example",
+        "http://192.0.2.1"
+      })
   void otherOriginsAreNotAllowedByDefault(String origin) {
     assertFalse(AllowedOrigins.DEFAULT.allows(origin, /* secure= */ false));
   }
