@@ -70,7 +70,7 @@ final class ConsoleServer implements AutoCloseable {
             null,
             router.runner,
             Map.of(),
-            new HttpAccess(origins, null, null, api),
+            new HttpAccess(origins, null, null).withConsole(api),
             HttpLimits.forHeap(384 << 20),
             router.memory,
             new CollectorRegistry());
