@@ -62,6 +62,7 @@ class Stator:
             "AWS_EC2_METADATA_DISABLED": "true",
             "LANG": "C.UTF-8",
             "XDG_RUNTIME_DIR": str(work),
+            "XDG_STATE_HOME": str(work / "state"),
             "STATOR_RUN_DIR": str(work / "run"),  # Concurrent checks use the same ports in other namespaces.
             "STATOR_NO_BUILD": "1",
             "STATOR_MEMORY": "small",
