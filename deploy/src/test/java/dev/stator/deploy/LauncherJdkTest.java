@@ -3,6 +3,7 @@ package dev.stator.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.deploy.sizing.JvmModes;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestProcess;
@@ -20,6 +21,33 @@ class LauncherJdkTest {
   @CsvSource({"25.0.2, false", "26, true", "29.0.1, true"})
   void finalFieldMutationIsEnabledFromJdk26(String version, boolean enabled, @TempDir Path home)
       throws IOException {
+    assertEquals(
+        enabled,
+        commandLine(version, home).contains(" --enable-final-field-mutation=ALL-UNNAMED "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25, true",
+    "25.0.3, true",
+    "25.0.4.1, true",
+    "25.0.5, true",
+    "25.0.5.1, false",
+    "25.0.6, false",
+    "25.0.10, false",
+    "26.0.2, true",
+    "27.0.1, true",
+    "27.0.1.1, false",
+    "28, false",
+    "unknown, true"
+  })
+  void base64IntrinsicsAreOffUnlessTheJdkHasTheFix(String version, boolean off, @TempDir Path home)
+      throws IOException {
+    assertEquals(off, commandLine(version, home).contains(" -XX:-UseBASE64Intrinsics "));
+    assertEquals(off, JvmModes.hasBase64Defect(version));
+  }
+
+  private static String commandLine(String version, Path home) throws IOException {
     Files.createDirectory(home.resolve("lib"));
     var launcher = Files.createDirectory(home.resolve("bin")).resolve("stator");
     Files.copy(Checkout.LAUNCHER, launcher);
@@ -32,7 +60,7 @@ class LauncherJdkTest {
     var result = TestProcess.run(TestProcess.command(List.of("bash", launcher.toString(), "help")));
 
     assertTrue(result.output().contains("dev.stator.deploy.Main help"), result.output());
-    assertEquals(enabled, result.output().contains(" --enable-final-field-mutation=ALL-UNNAMED "));
+    return result.output();
   }
 
   /** The JDK is this test's own, with another version in its release file. */

@@ -12,6 +12,7 @@ public record JvmModes(
     String version,
     String collector,
     boolean compactHeaders,
+    boolean base64Intrinsics,
     boolean optimizingCompiler,
     int inliningDepth) {
 
@@ -21,6 +22,7 @@ public record JvmModes(
         System.getProperty("java.version"),
         RunningJvm.detect().collector(),
         Boolean.parseBoolean(options.getVMOption("UseCompactObjectHeaders").getValue()),
+        Boolean.parseBoolean(options.getVMOption("UseBASE64Intrinsics").getValue()),
         options.getVMOption("TieredStopAtLevel").getValue().equals("4"),
         Integer.parseInt(options.getVMOption("MaxInlineLevel").getValue()));
   }
@@ -30,12 +32,27 @@ public record JvmModes(
     return version.matches("25(\\.0\\.[012](\\.\\d+)*)?(-.*)?");
   }
 
+  /**
+   * Before JDK 25.0.5.1 and 27.0.1.1, malformed Base64 can overwrite the heap (CVE-2026-114938).
+   * JDK 26 has no fix. The launcher has the same rule, because most commands start only one JVM.
+   */
+  public static boolean hasBase64Defect(String version) {
+    return !version.matches(
+        "(25\\.0\\.(5\\.|[6-9]|\\d\\d)|27\\.0\\.(1\\.|[2-9]|\\d\\d)|2[89]|[3-9]\\d).*");
+  }
+
   /** Warns of unsafe modes that the user has selected, and of the replacement for G1. */
   public void validate(Consumer<String> warnings) {
     if (compactHeaders) {
       warnings.accept(
           "Compact object headers can silently corrupt data (JDK-8380060). Remove"
               + " -XX:+UseCompactObjectHeaders from the JVM's options.");
+    }
+    if (base64Intrinsics && hasBase64Defect(version)) {
+      warnings.accept(
+          ("On JDK %s, a caller's malformed Base64 can overwrite memory (CVE-2026-114938). Upgrade to JDK"
+                  + " 25.0.5.1 or later, or add -XX:-UseBASE64Intrinsics to the JVM's options.")
+              .formatted(version));
     }
     if (hasG1Defect(version) && collector.equals("G1")) {
       warnings.accept(

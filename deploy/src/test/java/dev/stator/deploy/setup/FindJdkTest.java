@@ -145,6 +145,15 @@ class FindJdkTest extends ScriptFixture {
 
   @Slow
   @Test
+  void aDownloadOfAnEarlierPinIsNotUsed() throws Exception {
+    publish("");
+    jdk(CACHE + "/temurin-25.0.1_8-linux-x64", "99");
+    assertFalse(run(FIND, 0).contains("25.0.1_8"));
+    assertEquals(1, requests.size());
+  }
+
+  @Slow
+  @Test
   void aMirrorIsUsedAndItsPasswordIsNotPrinted() throws Exception {
     publish("");
     variables.put("STATOR_JDK_MIRROR", "http://user:secret@" + host + "/mirror/");

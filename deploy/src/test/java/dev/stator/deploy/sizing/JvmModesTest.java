@@ -19,9 +19,25 @@ class JvmModesTest {
   })
   void warnsOnlyIfADefectApplies(String jdk, String collector, boolean compact, String expected) {
     var warnings = new ArrayList<String>();
-    new JvmModes(jdk, collector, compact, /* optimizingCompiler= */ true, 15)
+    new JvmModes(
+            jdk,
+            collector,
+            compact,
+            /* base64Intrinsics= */ false,
+            /* optimizingCompiler= */ true,
+            15)
         .validate(warnings::add);
     assertEquals(expected.isEmpty() ? 0 : 1, warnings.size(), warnings::toString);
     assertTrue(warnings.toString().contains(expected), warnings::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.0.5, true, true", "25.0.5, false, false", "25.0.5.1, true, false"})
+  void warnsOfUnsafeBase64Intrinsics(String jdk, boolean intrinsics, boolean warns) {
+    var warnings = new ArrayList<String>();
+    new JvmModes(
+            jdk, "G1", /* compactHeaders= */ false, intrinsics, /* optimizingCompiler= */ true, 15)
+        .validate(warnings::add);
+    assertEquals(warns, warnings.toString().contains("CVE-2026-114938"), warnings::toString);
   }
 }
