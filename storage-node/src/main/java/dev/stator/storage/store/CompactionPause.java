@@ -2,9 +2,7 @@ package dev.stator.storage.store;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,14 +16,10 @@ final class CompactionPause {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionPause.class);
   private static final long SECONDS = 2;
 
-  private final RocksDB database;
-  private final ColumnFamilyHandle rows;
-  private final RefCount gate;
+  private final CompactionOptions options;
 
-  CompactionPause(RocksDB database, ColumnFamilyHandle rows, RefCount gate) {
-    this.database = database;
-    this.rows = rows;
-    this.gate = gate;
+  CompactionPause(CompactionOptions options) {
+    this.options = options;
   }
 
   void begin() {
@@ -39,18 +33,10 @@ final class CompactionPause {
 
   private void set(boolean paused) {
     try {
-      gate.enter();
-    } catch (StoreClosedException over) {
-      return;
-    }
-    try {
-      database.setOptions(
-          rows, MutableColumnFamilyOptions.builder().setDisableAutoCompactions(paused).build());
+      options.set(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(paused).build());
     } catch (RocksDBException e) {
       LOG.warn("compactions could not be {}", paused ? "paused" : "resumed", e);
       endSoon();
-    } finally {
-      gate.leave();
     }
   }
 }

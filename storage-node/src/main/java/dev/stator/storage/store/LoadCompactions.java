@@ -2,9 +2,7 @@ package dev.stator.storage.store;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,16 +16,12 @@ final class LoadCompactions {
   private static final int FLUSHED_FILES_MAX = 8;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
 
-  private final RocksDB database;
-  private final ColumnFamilyHandle rows;
-  private final RefCount gate;
+  private final CompactionOptions options;
   private final AtomicBoolean loaded = new AtomicBoolean();
   private final AtomicBoolean relaxed = new AtomicBoolean();
 
-  LoadCompactions(RocksDB database, ColumnFamilyHandle rows, RefCount gate) {
-    this.database = database;
-    this.rows = rows;
-    this.gate = gate;
+  LoadCompactions(CompactionOptions options) {
+    this.options = options;
   }
 
   /** Records that rows were loaded. Never blocks. */
@@ -53,18 +47,10 @@ final class LoadCompactions {
 
   private void setTrigger(int files) {
     try {
-      gate.enter();
-    } catch (StoreClosedException closed) {
-      return;
-    }
-    try {
-      database.setOptions(
-          rows,
+      options.set(
           MutableColumnFamilyOptions.builder().setLevel0FileNumCompactionTrigger(files).build());
     } catch (RocksDBException e) {
       LOG.warn("The compaction trigger could not be set to {} files", files, e);
-    } finally {
-      gate.leave();
     }
   }
 }

@@ -101,8 +101,9 @@ public final class PartitionStore implements AutoCloseable {
     this.keys = new StoredKeys(handles, unlogged);
     this.compaction = new ManualCompaction(handles);
     this.batch = new StoreBatch(handles, keys);
-    this.compactionPause = new CompactionPause(database, rows, gate);
-    this.loadCompactions = new LoadCompactions(database, rows, gate);
+    var compactionOptions = new CompactionOptions(database, rows, gate);
+    this.compactionPause = new CompactionPause(compactionOptions);
+    this.loadCompactions = new LoadCompactions(compactionOptions);
     this.deleted = new DeletedRows(database, rows, changes);
     this.budget = resources.memtables();
     this.memtables = new StoreMemtables(database, List.of(rows, changes), gate);

@@ -91,6 +91,12 @@ final class StoreOptions implements AutoCloseable {
    */
   private static final int FILE_PREFIX_BYTES = 1;
 
+  /**
+   * Before RocksDB 11.18, overlapping atomic flushes can commit out of order, so that a crash
+   * leaves one column family ahead of the other. Different stores still flush in parallel.
+   */
+  private static final int PARALLEL_FLUSHES = 1;
+
   private final SstPartitionerFixedPrefixFactory partitioner =
       new SstPartitionerFixedPrefixFactory(FILE_PREFIX_BYTES);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
@@ -105,6 +111,7 @@ final class StoreOptions implements AutoCloseable {
    * @param temporary whether the store ends with the process. RocksDB has no option against the
    *     fsyncs of its manifest, options and table files, so only the others are avoided.
    */
+  @SuppressWarnings("deprecation") // The replacement cannot limit flushes separately.
   StoreOptions(StoreResources resources, boolean temporary) {
     var sizes = resources.sizes();
     database =
@@ -121,7 +128,8 @@ final class StoreOptions implements AutoCloseable {
             .setMaxFileOpeningThreads(OPENING_THREADS)
             .setManifestPreallocationSize(MANIFEST_PREALLOCATION_BYTES)
             .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
-            .setMaxBackgroundJobs(sizes.compactionThreads() + 1)
+            .setMaxBackgroundFlushes(PARALLEL_FLUSHES)
+            .setMaxBackgroundCompactions(sizes.compactionThreads())
             .setKeepLogFileNum(1)
             .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
             .setStatsDumpPeriodSec(0)

@@ -59,7 +59,7 @@ public final class StoreResources implements AutoCloseable {
     return new StoreResources(sizes, codec);
   }
 
-  /** Opens resources for a machine with two cores. */
+  /** Opens resources for this machine's cores. */
   public static StoreResources open(long blockCacheBytes, long memtablesBytes) {
     return open(new StoreSizes(blockCacheBytes, memtablesBytes));
   }

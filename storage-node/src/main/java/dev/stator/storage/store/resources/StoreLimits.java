@@ -32,7 +32,7 @@ public record StoreLimits(
     }
   }
 
-  /** Limits for a machine with two cores. */
+  /** Limits for this machine's cores. */
   public StoreLimits(
       long blockCacheBytes,
       long memtablesBytes,

@@ -23,9 +23,14 @@ public record StoreSizes(
     }
   }
 
-  /** Sizes for a machine with two cores. */
+  /** Sizes for this machine's cores. */
   public StoreSizes(long blockCacheBytes, long memtablesBytes) {
-    this(blockCacheBytes, memtablesBytes, 2, 128, ReplicasPerNode.DEFAULT);
+    this(
+        blockCacheBytes,
+        memtablesBytes,
+        Runtime.getRuntime().availableProcessors(),
+        128,
+        ReplicasPerNode.DEFAULT);
   }
 
   /** Gives the memtables half of a small cache and a quarter of a large one, at most 8 GiB. */
