@@ -127,8 +127,16 @@ public final class HardState {
     return peers.size() == 1 && peers.getFirst().getId().toStringUtf8().equals(nodeId);
   }
 
+  /**
+   * Saves a later term, or the first vote of the stored term. Ratis 3.3.1 starts an election
+   * without the lock under which it grants votes, so an older state can arrive last (RATIS-2761).
+   */
   public synchronized void saveVote(RaftStorageMetadata vote) throws IOException {
-    save(state.with(vote));
+    var stored = state.vote();
+    boolean newer =
+        vote.getTerm() > stored.getTerm()
+            || (vote.getTerm() == stored.getTerm() && stored.getVotedFor().toString().isEmpty());
+    save(newer ? state.with(vote) : state);
   }
 
   /** Call before the entry counts as applied, and so before the log may lose it. */

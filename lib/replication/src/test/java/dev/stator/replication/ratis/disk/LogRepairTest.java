@@ -120,6 +120,28 @@ class LogRepairTest {
         entries.size() > LAST, state.restriction().allows(new LogPosition(TERM, LAST - 1)), damage);
   }
 
+  /** An election can save the term and vote that it read before a concurrent vote was granted. */
+  @Test
+  void aLateSaveOfAnOlderStateKeepsTheVote() throws IOException {
+    create(THREE);
+    var self = RaftPeerId.valueOf("n1");
+    for (var late :
+        List.of(
+            RaftStorageMetadata.valueOf(TERM - 1, self),
+            RaftStorageMetadata.valueOf(TERM, null),
+            RaftStorageMetadata.valueOf(TERM, self))) {
+      reopen(-1).saveVote(late);
+      assertEquals(VOTE, reopen(-1).vote());
+    }
+    for (var next :
+        List.of(
+            RaftStorageMetadata.valueOf(TERM + 1, null),
+            RaftStorageMetadata.valueOf(TERM + 1, self))) {
+      reopen(-1).saveVote(next);
+      assertEquals(next, reopen(-1).vote());
+    }
+  }
+
   @Test
   void aBadRecordAfterTheMarkMayHaveBeenAcknowledged() throws IOException {
     create(THREE);
