@@ -43,9 +43,11 @@ final class S3Calls implements AutoCloseable {
   }
 
   private final S3Client client;
+  private final String region;
 
-  S3Calls(S3Client client) {
+  S3Calls(S3Client client, String region) {
     this.client = client;
+    this.region = region;
   }
 
   /**
@@ -71,7 +73,7 @@ final class S3Calls implements AutoCloseable {
     }
   }
 
-  private static IOException translate(String object, S3Exception e) {
+  private IOException translate(String object, S3Exception e) {
     int status = e.statusCode();
     String code = ServiceErrors.code(e);
     if (code.equals("NoSuchBucket")) {
@@ -87,6 +89,13 @@ final class S3Calls implements AutoCloseable {
     String message = "The request for " + object + " failed with " + ServiceErrors.describe(e);
     if (isTransient(e)) {
       return new IOException(message); // A cause would put the response's message in the log.
+    }
+    var otherRegion = ServiceErrors.bucketRegion(e).filter(actual -> !actual.equals(region));
+    if (otherRegion.isPresent()) {
+      return new ObjectStoreException(
+          ObjectStoreException.INVALID_REQUEST,
+          "%s (the bucket is not in %s: use one that is, or set --object-store-region %s)"
+              .formatted(message, region, otherRegion.get()));
     }
     return status == 401 || status == 403 || code.equals("AccessDenied")
         ? new ObjectStoreException(

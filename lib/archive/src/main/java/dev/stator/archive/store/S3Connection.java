@@ -27,7 +27,7 @@ final class S3Connection implements AutoCloseable {
         throw new IOException("The object store is closed.");
       }
       if (calls == null) {
-        calls = new S3Calls(S3Clients.create(config));
+        calls = new S3Calls(S3Clients.create(config), config.region());
       }
       return calls;
     } finally {

@@ -1,10 +1,12 @@
 package dev.stator.archive.store;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
 
@@ -39,6 +41,14 @@ final class ServiceErrors {
     }
     appendIdentifier(text, ", request ID ", error.requestId());
     return text.toString();
+  }
+
+  /** Returns the bucket's region, if the response names it. */
+  static Optional<String> bucketRegion(AwsServiceException error) {
+    return Optional.ofNullable(error.awsErrorDetails())
+        .map(AwsErrorDetails::sdkHttpResponse)
+        .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"))
+        .filter(IDENTIFIER.asMatchPredicate());
   }
 
   /** Returns the error code, or an empty string. */

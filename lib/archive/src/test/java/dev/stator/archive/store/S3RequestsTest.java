@@ -115,6 +115,24 @@ class S3RequestsTest {
     assertTrue(headers.getFirst("Authorization").matches(".*=test/\\d+/eu-west-1/s3/.*"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "301, us-west-2, true",
+    "400, us-west-2, true",
+    "403, eu-west-1, false",
+    "301, 'a b', false"
+  })
+  void aBucketInAnotherRegionIsExplained(int status, String region, boolean explained)
+      throws IOException {
+    serve(exchange -> {
+      exchange.getResponseHeaders().add("x-amz-bucket-region", region);
+      reply(exchange, status, error("PermanentRedirect"));
+    });
+    String message =
+        assertThrows(ObjectStoreException.class, () -> stores.archive().delete("a")).getMessage();
+    assertEquals(explained, message.contains("--object-store-region " + region), message);
+  }
+
   /** Returns the file of the server's CA. */
   private String serveTls(HttpHandler handler) throws IOException {
     var security = SecurityDirectory.create(temporary.resolve("security"));
