@@ -55,9 +55,11 @@ final class DaxSocket implements CallReader.Source, ReplyBuffer.Sink {
     if (!startsTls || processTls == null) {
       return new DaxSocket(socket, client, in, null);
     }
+    client.handshakeStarted();
     client.awaitHandshake();
     var tls = new TlsStream(processTls.apiEngine(), in, socket.getOutputStream());
     var _ = tls.handshake();
+    client.handshakeEnded();
     return new DaxSocket(socket, client, in, tls);
   }
 

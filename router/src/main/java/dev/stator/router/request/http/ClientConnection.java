@@ -52,6 +52,7 @@ public final class ClientConnection {
   private @Nullable RequestPermit permit;
   private Phase phase = Phase.IDLE;
   private boolean used;
+  private boolean inHandshake;
   private long phaseStartNanos;
   private long progressNanos;
   private long phaseBytes;
@@ -103,6 +104,16 @@ public final class ClientConnection {
   /** See {@link RouterAdmission#awaitHandshake}. */
   public void awaitHandshake() throws IOException {
     admission.awaitHandshake(closedByClient);
+  }
+
+  /** A TLS handshake has the deadline of headers, but can be evicted like an idle connection. */
+  public synchronized void handshakeStarted() {
+    enter(Phase.IDLE);
+    inHandshake = true;
+  }
+
+  public synchronized void handshakeEnded() {
+    inHandshake = false;
   }
 
   boolean isClosedByClient() {
@@ -249,7 +260,7 @@ public final class ClientConnection {
     }
     long stallNanos = limits.stallTimeout().toNanos();
     return switch (phase) {
-      case IDLE -> elapsed > limits.idleTimeout().toNanos();
+      case IDLE -> elapsed > (inHandshake ? stallNanos : limits.idleTimeout().toNanos());
       case HEADERS -> elapsed > stallNanos;
       case PROCESSING -> false;
       case BODY, RESPONSE ->

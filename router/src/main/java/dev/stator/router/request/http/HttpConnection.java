@@ -19,6 +19,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
@@ -92,7 +93,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Reque
     client.setCloseChecks(socket::pollEnded, socket::hasEnded);
     var tls = port.tls();
     if (tls != null) {
-      socket.requireTls(tls::apiEngine, client::awaitHandshake);
+      socket.requireTls(
+          () -> {
+            client.handshakeStarted();
+            return tls.apiEngine();
+          },
+          client::awaitHandshake);
     }
     channel
         .pipeline()
@@ -224,6 +230,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Reque
     if (event == ClientSocket.Event.INPUT_ENDED || event instanceof SslCloseCompletionEvent) {
       socket.markEnded();
       resume();
+    } else if (event == SslHandshakeCompletionEvent.SUCCESS) {
+      client.handshakeEnded();
     }
   }
 

@@ -53,7 +53,8 @@ class HttpsEndpointTest {
   private void start(int connectionsMax, Duration stallTimeout) throws IOException {
     directory = SecurityDirectory.create(temp.resolve("security"));
     tls = new ProcessTls(directory.of(ROUTER), ROUTER, InstantSource.system());
-    var limits = new HttpLimits(connectionsMax, Await.TIMEOUT, stallTimeout, 1_000, Duration.ZERO);
+    var limits =
+        new HttpLimits(connectionsMax, Duration.ofHours(1), stallTimeout, 1_000, Duration.ZERO);
     endpoint =
         closing.add(
             HttpEndpoint.start(
@@ -220,6 +221,18 @@ class HttpsEndpointTest {
 
     Await.until("the deadline closes it", () -> dropped("timeout") == 1);
     Await.until("its memory is free", () -> router.memory.usedBytes() == 0);
+  }
+
+  @Test
+  void aStalledHandshakeHasADeadlineAndACompletedOneBecomesIdle() throws IOException {
+    start(100, Duration.ofSeconds(2));
+    var _ = call(connect("TLSv1.3"), "ListTables", "{}"); // loads the classes
+    var completed = connect("TLSv1.3");
+    var stalled = connect();
+    stalled.getOutputStream().write(new byte[] {22, 3, 1, 2, 0});
+
+    assertEquals(-1, stalled.getInputStream().read());
+    assertTrue(call(completed, "ListTables", "{}").contains("Music"));
   }
 
   @Test

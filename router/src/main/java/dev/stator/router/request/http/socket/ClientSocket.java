@@ -61,7 +61,10 @@ public final class ClientSocket extends ChannelDuplexHandler {
     this.channel = channel;
   }
 
-  /** Requires TLS. Any other input raises a {@link PlaintextPeerException} in the pipeline. */
+  /**
+   * Requires TLS, and gets the engine when its first byte arrives. Any other input raises a {@link
+   * PlaintextPeerException} in the pipeline.
+   */
   public void requireTls(Supplier<SSLEngine> engine, HandshakeAdmission admission) {
     pendingTls = () -> new Tls(engine.get(), handshakeExecutor(admission));
   }
