@@ -27,7 +27,7 @@ jobs:
           fetch-depth: 0 # The last release is built from the history.
       - uses: ./.github/actions/setup
       - run: .ci/run
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-reports

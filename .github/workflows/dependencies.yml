@@ -23,4 +23,4 @@ jobs:
           java-version: "25"
       - name: Install the modules, which depend on each other
         run: ./mvnw -B -q install -DskipTests
-      - uses: advanced-security/maven-dependency-submission-action@v5
+      - uses: advanced-security/maven-dependency-submission-action@v6

@@ -50,7 +50,7 @@ jobs:
         run: |
           sudo dpkg --install deploy/target/dist/*.deb
           stator --version
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
         with:
           name: packages-${{ matrix.runner }}
@@ -58,7 +58,7 @@ jobs:
             deploy/target/dist/*.tar.gz
             deploy/target/dist/*.deb
           if-no-files-found: error
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-reports-${{ matrix.runner }}
@@ -88,7 +88,7 @@ jobs:
           docker build -f deploy/docker/Dockerfile -t "stator:$version" --build-arg "SOURCE_COMMIT=${GITHUB_SHA:0:12}" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
           docker save -o image.tar "stator:$version"
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
       - name: Package the chart as a release does
@@ -117,14 +117,14 @@ jobs:
           docker build -f "$RUNNER_TEMP/last/deploy/docker/Dockerfile" -t "stator:$tag" "$RUNNER_TEMP/last"
           kind load docker-image "stator:$tag"
           ./build soak --only ChartTrialTest,ChartOperationsTest,ChartUpgradeTest,ChartRecoveryTest "-Dstator.test.kubeconfig=$RUNNER_TEMP/kubeconfig"
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-reports-kind-${{ matrix.architecture }}
           path: |
             **/target/surefire-reports
             target/kubernetes
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: github.ref_type == 'tag'
         with:
           name: image-${{ matrix.architecture }}

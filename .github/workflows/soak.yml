@@ -40,7 +40,7 @@ jobs:
       - run: .ci/run soak --only "$TESTS"
         env:
           TESTS: ${{ matrix.tests }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-reports-${{ matrix.part }}

@@ -15,7 +15,7 @@ runs:
     - uses: actions/setup-node@v6
       with:
         node-version: "26"
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
@@ -24,12 +24,12 @@ runs:
       run: |
         directory=$(.ci/build-last-release --print-directory)
         printf 'directory=%s\nname=%s\n' "$directory" "${directory##*/}" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v4
+    - uses: actions/cache@v6
       with:
         path: ${{ steps.last-release.outputs.directory }}
         key: ${{ steps.last-release.outputs.name }}-${{ hashFiles('.ci/build-last-release') }}
     # In a job container, Java's user.home is /root although HOME is not, so setup-java would cache the wrong directory.
-    - uses: actions/cache@v4
+    - uses: actions/cache@v6
       with:
         path: /root/.m2/repository
         key: maven-${{ github.job }}-${{ hashFiles('**/pom.xml') }}
