@@ -46,7 +46,7 @@ class SimulatedCodeTest {
           "storage.serving.LagBackpressure",
           "storage.serving.WriteGate",
           "storage.split",
-          "storage.stream.StreamSweeper",
+          "storage.stream.retention.StreamSweeper",
           "storage.ttl");
 
   /** Matches the full name of a method or constructor, with its parameter types. */

@@ -1,5 +1,6 @@
 package dev.stator.storage.feature;
 
+import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -12,13 +13,16 @@ import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.resources.StoreLimits;
 import io.grpc.Channel;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * What a node provides to the background work of features.
  *
  * @param channels returns the channel to another node's service address
  * @param expiryInterval how often leaders scan for expired items
+ * @param triggers asks the control plane for all triggers, and blocks
  */
 public record NodeContext(
     String nodeId,
@@ -34,6 +38,7 @@ public record NodeContext(
     Duration expiryInterval,
     IndexLoad indexLoad,
     ControlPlaneContact contact,
+    Supplier<List<TriggerRecord>> triggers,
     BackgroundPacer pacer) {
   public Scheduler scheduler() {
     return replicas.scheduler();

@@ -4,9 +4,11 @@ import static dev.stator.runtime.health.Finding.Check.REACHABILITY;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.HeatReport;
+import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.Registration;
+import dev.stator.proto.trigger.ShownTrigger;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.HeatClient;
@@ -61,6 +63,10 @@ final class ControlPlaneLink implements AutoCloseable {
 
   ControlPlaneContact contact() {
     return contact;
+  }
+
+  List<TriggerRecord> triggers() {
+    return client.triggers().list().stream().map(ShownTrigger::trigger).toList();
   }
 
   ControlPlaneClient client() {

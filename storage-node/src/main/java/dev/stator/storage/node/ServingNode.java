@@ -3,7 +3,6 @@ package dev.stator.storage.node;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.model.capacity.Limits;
-import dev.stator.model.heat.HeatReport;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.NodeIdentity;
@@ -28,7 +27,6 @@ import dev.stator.storage.datatask.TaskRunner;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.encryption.EncryptionService;
 import dev.stator.storage.failpoint.Failpoints;
-import dev.stator.storage.feature.ControlPlaneContact;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.health.ClockConfirmer;
@@ -70,7 +68,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,8 +115,7 @@ final class ServingNode implements AutoCloseable {
       SnapshotSender snapshots,
       BackgroundPacer pacer,
       Function<String, Channel> channels,
-      Consumer<HeatReport> heatReports,
-      ControlPlaneContact contact)
+      ControlPlaneLink controlPlane)
       throws IOException {
     var bugs = PlantedBugs.load(config.plantedBugs(), PlantedBugs.installedJar());
     var catalog = Catalog.open(folder.catalog());
@@ -147,8 +143,7 @@ final class ServingNode implements AutoCloseable {
             snapshots,
             pacer,
             channels,
-            heatReports,
-            contact);
+            controlPlane);
     try {
       node.begin(folder.versionFile());
       return node;
@@ -169,8 +164,7 @@ final class ServingNode implements AutoCloseable {
       SnapshotSender snapshots,
       BackgroundPacer pacer,
       Function<String, Channel> channels,
-      Consumer<HeatReport> heatReports,
-      ControlPlaneContact contact) {
+      ControlPlaneLink controlPlane) {
     this.config = config;
     this.pacer = pacer;
     this.features = bugs.decorate(Features.STANDARD, config.az());
@@ -217,7 +211,7 @@ final class ServingNode implements AutoCloseable {
                 config.metrics()));
     this.eviction =
         new LeaderEviction(
-            contact::isSlow,
+            controlPlane.contact()::isSlow,
             latency::readLatency,
             latency::writeLatency,
             () -> replicas.all().stream().map(replica -> replica.partition().log()).toList(),
@@ -241,7 +235,7 @@ final class ServingNode implements AutoCloseable {
             replicas,
             folder.root(),
             config.consistentLimitedReads(),
-            heatReports);
+            controlPlane::reportHeat);
     var context =
         new NodeContext(
             identity.nodeId(),
@@ -256,7 +250,8 @@ final class ServingNode implements AutoCloseable {
             failpoints,
             config.expiryInterval(),
             heat,
-            contact,
+            controlPlane.contact(),
+            controlPlane::triggers,
             pacer);
     var featureServices = features.services(context);
     this.encryption =

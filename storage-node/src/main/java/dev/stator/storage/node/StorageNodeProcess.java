@@ -304,15 +304,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     channels.setClusterId(identity::clusterId);
     var node =
         ServingNode.start(
-            config,
-            identity,
-            folder,
-            resources,
-            snapshots,
-            pacer,
-            startRoutes()::to,
-            controlPlane::reportHeat,
-            controlPlane.contact());
+            config, identity, folder, resources, snapshots, pacer, startRoutes()::to, controlPlane);
     closing.add(node);
     serving = node;
     node.addFindings(findings);

@@ -7,6 +7,9 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.store.PartitionStore;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the expired records and shards of a partition. Callable from any thread. */
@@ -25,25 +28,45 @@ public final class StreamTrimPlanner {
    * @param slackMillis a shard is trimmed only if its oldest record is older by this much
    */
   public LogCommand.@Nullable TrimStreams trim(long beforeMillis, long slackMillis) {
+    return trim(beforeMillis, slackMillis, _ -> SequenceNumber.LAST);
+  }
+
+  /**
+   * Like the other overload, but keeps records that are still needed. Closed shards are removed by
+   * time, so a needed one also keeps those that were closed after it, without their records.
+   *
+   * @param firstNeeded returns a shard's first position to keep, or {@link SequenceNumber#LAST}
+   */
+  public LogCommand.@Nullable TrimStreams trim(
+      long beforeMillis, long slackMillis, Function<StoredShard, SequenceNumber> firstNeeded) {
+    var shards =
+        StreamRows.shards(store).values().stream().filter(each -> !each.feedOnly()).toList();
+    long closedBeforeMillis =
+        shards.stream()
+            .filter(each -> !each.open() && !firstNeeded.apply(each).equals(SequenceNumber.LAST))
+            .mapToLong(each -> HybridClock.physicalMillis(each.closedAt()))
+            .reduce(beforeMillis, Math::min);
     var trims = new ArrayList<LogCommand.ShardTrim>();
     boolean closed = false;
-    for (var shard : StreamRows.shards(store).values()) {
-      if (shard.feedOnly()) {
-        continue;
-      }
-      if (!shard.open() && HybridClock.physicalMillis(shard.closedAt()) < beforeMillis) {
+    for (var shard : shards) {
+      if (!shard.open() && HybridClock.physicalMillis(shard.closedAt()) < closedBeforeMillis) {
         closed = true;
       } else if (shard.held()) {
         try (var cursor = new ShardCursor(store, shard.id())) {
-          if (isOlder(cursor, shard.trimmed(), beforeMillis - slackMillis)) {
-            trims.add(trimBefore(firstNotOlder(cursor, beforeMillis), shard, cursor));
+          var needed = firstNeeded.apply(shard);
+          if (isOlder(cursor, shard.trimmed(), beforeMillis - slackMillis)
+              && cursor.at().compareTo(needed) < 0) {
+            var kept = Collections.min(List.of(needed, firstNotOlder(cursor, beforeMillis)));
+            trims.add(trimBefore(kept, shard, cursor));
           }
         } catch (KeyUnavailableException e) {
           // The shard is trimmed when the key returns, or removed after it is closed.
         }
       }
     }
-    return closed || !trims.isEmpty() ? new LogCommand.TrimStreams(beforeMillis, trims) : null;
+    return closed || !trims.isEmpty()
+        ? new LogCommand.TrimStreams(closedBeforeMillis, trims)
+        : null;
   }
 
   /**

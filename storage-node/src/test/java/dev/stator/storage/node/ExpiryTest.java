@@ -76,6 +76,7 @@ class ExpiryTest extends StorageNodesFixture {
         interval,
         null,
         null,
+        null,
         BackgroundPacer.idle());
   }
 

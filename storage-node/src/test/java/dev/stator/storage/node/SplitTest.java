@@ -172,6 +172,7 @@ class SplitTest extends StorageNodesFixture {
             null,
             null,
             null,
+            null,
             BackgroundPacer.idle()));
   }
 

@@ -94,6 +94,25 @@ class StreamTrimTest extends StreamShardsFixture {
     assertTrue(StreamRows.shards(replica.store()).isEmpty());
   }
 
+  @Test
+  void thePlannerKeepsTheRecordsAndShardsThatAreNeeded() {
+    replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));
+    for (int i = 0; i < 6; i++) {
+      replica.apply(command(put("x", i)));
+    }
+    var id = open(replica).getFirst().id();
+    var all = changesAt(replica, id);
+    replica.apply(set(Commands.table(Commands.TABLE.tableId(), 2)));
+    var planner = new StreamTrimPlanner(replica.store());
+    long later = replica.nowMillis + 1_000;
+    var needed = all.get(2).at();
+
+    assertNull(planner.trim(later, 0, _ -> SequenceNumber.FIRST));
+    replica.apply(command(Objects.requireNonNull(planner.trim(later, 0, _ -> needed))));
+    assertEquals(all.subList(2, 6), changesAt(replica, id));
+    assertNull(planner.trim(later, 0, _ -> needed));
+  }
+
   private void trim(long closedBeforeMillis, LogCommand.ShardTrim... shards) {
     assertEquals(
         new Outcome.Done(),

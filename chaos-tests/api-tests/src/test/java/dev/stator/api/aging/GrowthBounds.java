@@ -62,7 +62,7 @@ final class GrowthBounds {
     limited("instances router\\.security\\.audit\\.AuditedTables.*");
     limited("instances runtime\\..*\\.PendingHandshakes.*"); // by its timeout
     limited("instances router\\..*\\.ResourcePolicies\\$Parsed");
-    limited("instances storage\\.stream\\.RecordAges.*");
+    limited("instances storage\\.stream\\.retention\\.RecordAges.*");
     limited("bytes of files /audit/.*"); // the setting audit-log-size
     limited("instances storage\\..*\\.Stored(GsiSource|Child|Count)"); // GsiSources, SplitApplier
 

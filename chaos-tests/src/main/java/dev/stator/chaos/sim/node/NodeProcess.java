@@ -47,7 +47,7 @@ import dev.stator.storage.serving.Partition;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.file.ReplicaFolder;
 import dev.stator.storage.store.resources.StoreLimits;
-import dev.stator.storage.stream.StreamSweeper;
+import dev.stator.storage.stream.retention.StreamSweeper;
 import dev.stator.storage.ttl.TtlSweeper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,6 +147,7 @@ final class NodeProcess {
         EXPIRY_INTERVAL,
         new UnlimitedIndexLoad(),
         new ControlPlaneContact(scheduler::nanoTime),
+        List::of,
         new BackgroundPacer(1, () -> false, scheduler::nanoTime, scheduler::parkNanos));
   }
 

@@ -80,7 +80,7 @@ final class AddOptions {
       names = "--retries",
       paramLabel = "N",
       defaultValue = "-1",
-      description = "Retries of a failed batch, 0 to 10000. Default: -1, until its records expire.")
+      description = "Retries of a failed batch, 0 to 10000. Default: -1, until it succeeds.")
   private int retries;
 
   @Option(

@@ -49,7 +49,7 @@ public final class RpcRules {
         .allow("IndexBuilds", ROUTER, ADMIN)
         .audited("AddTrigger", ROUTER, ADMIN) // TriggerHandler limits the targets
         .audited("ChangeTrigger", ROUTER, ADMIN)
-        .allow("Triggers", ROUTER, ADMIN)
+        .allow("Triggers", ROUTER, STORAGE_NODE, ADMIN)
         .allow("RunTriggers", ROUTER)
         .audited("ChangeProperties", ROUTER, ADMIN) // PropertyAccess limits the keys
         .allow("UpgradeStatus", ADMIN)

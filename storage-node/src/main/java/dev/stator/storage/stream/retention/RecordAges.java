@@ -1,4 +1,4 @@
-package dev.stator.storage.stream;
+package dev.stator.storage.stream.retention;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package dev.stator.storage.stream;
+package dev.stator.storage.stream.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
