@@ -15,6 +15,7 @@ const STATES = {
   WAITING: { label: 'Waiting for a router', tone: 'info' },
   STARTING: { label: 'Starting', tone: 'info' },
   RUNNING: { label: 'Running', tone: 'success' },
+  STOPPED: { label: 'Stopped', tone: 'danger' },
   PAUSING: { label: 'Pausing', tone: 'warning' },
   PAUSED: { label: 'Paused', tone: 'warning' },
 } as const;

@@ -17,7 +17,7 @@ export interface Trigger extends TriggerOptions {
   kind: 'HTTP' | 'COMMAND' | 'FILE';
   destination: string;
   sendsAuthorization: boolean;
-  state: 'WAITING' | 'STARTING' | 'RUNNING' | 'PAUSING' | 'PAUSED';
+  state: 'WAITING' | 'STARTING' | 'RUNNING' | 'STOPPED' | 'PAUSING' | 'PAUSED';
   /** Empty unless a router runs the trigger. */
   router: string;
   createdMillis: number;

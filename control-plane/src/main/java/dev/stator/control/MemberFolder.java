@@ -5,6 +5,7 @@ import dev.stator.model.version.Format;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import dev.stator.runtime.lifecycle.ListenPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +53,7 @@ final class MemberFolder implements AutoCloseable {
    */
   static MemberFolder open(ControlPlaneConfig config) throws IOException {
     var folder = config.data();
-    DurableFile.createDirectories(folder, config.durable());
+    PrivateDirectory.createOrRestrict(folder, config.durable());
     var lock = MemberFolderLock.acquire(folder);
     try {
       VersionFile.open(folder, config.durable()).tryRepairFiles();

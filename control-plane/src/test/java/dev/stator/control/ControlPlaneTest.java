@@ -17,6 +17,11 @@ import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexSchema;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
+import dev.stator.model.table.StreamSchema;
+import dev.stator.model.table.StreamView;
+import dev.stator.model.trigger.TriggerOptions;
+import dev.stator.model.trigger.TriggerSpec;
+import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.proto.cluster.ChangedTable;
 import dev.stator.proto.cluster.NewTable;
 import dev.stator.proto.cluster.TableChange;
@@ -32,8 +37,10 @@ import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -305,6 +312,38 @@ class ControlPlaneTest {
         watch.await(image -> image.table(ACCOUNT, REGION, "Later") != null, Await.TIMEOUT);
         assertNull(watch.image().table(ACCOUNT, REGION, "Never"));
       }
+    }
+  }
+
+  @Test
+  void withoutARouterOnlyATriggerFromTheStartOfTheStreamIsAdded() throws Exception {
+    try (var control = new TestControlPlane(folder, 1)) {
+      control.start("c1");
+      var client = control.client();
+      try (var watch = client.watch("test", null, image -> {})) {
+        watch.await(image -> !image.clusterId().isEmpty(), Await.TIMEOUT);
+      }
+      var stream = new Derived(List.of(), new StreamSchema(StreamView.KEYS_ONLY, "label"), null);
+      var key = new KeyAttribute("id", KeyType.S);
+      client.createTable(
+          new NewTable(ACCOUNT, REGION, "Music", key, null, stream, "{}", 1, Map.of()));
+      var target = new TriggerTarget.Http("http://127.0.0.1/");
+      var triggers = client.triggers();
+
+      var latest = new TriggerSpec(ACCOUNT, REGION, "Music", "", target, TriggerOptions.DEFAULT);
+      var refused =
+          assertThrows(
+              RefusedException.class,
+              () -> triggers.addPositioned(latest, null, _ -> {}, Duration.ZERO));
+      assertTrue(String.valueOf(refused.getMessage()).contains("was not added"));
+      assertEquals(List.of(), triggers.list());
+
+      var options =
+          new TriggerOptions(
+              1, Duration.ZERO, true, List.of(), 0, 60, false, false, "", Duration.ofSeconds(1));
+      triggers.addPositioned(
+          new TriggerSpec(ACCOUNT, REGION, "Music", "", target, options), null, _ -> {});
+      assertEquals(1, triggers.list().size());
     }
   }
 

@@ -15,12 +15,15 @@ import dev.stator.router.delivery.kinesis.KinesisDestinations;
 import dev.stator.router.delivery.region.wiring.RegionWiring;
 import dev.stator.router.delivery.trigger.TriggerSecrets;
 import dev.stator.router.delivery.trigger.Triggers;
+import dev.stator.router.delivery.trigger.permit.OwnerApproval;
+import dev.stator.router.delivery.trigger.permit.TriggerPermits;
 import dev.stator.router.request.http.HttpEndpoint;
 import dev.stator.router.request.http.HttpLimits;
 import dev.stator.router.security.identity.AdminBootstrap;
 import dev.stator.router.support.timing.RequestReporter;
 import dev.stator.router.support.tracing.OtlpTracer;
 import dev.stator.router.support.tracing.TraceConfig;
+import dev.stator.rpc.approval.Approvals;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.diagnostics.FactsCollector;
 import dev.stator.rpc.diagnostics.RouterAttachment;
@@ -35,7 +38,7 @@ import dev.stator.rpc.map.MapFindings;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.clock.ElapsedClock;
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
@@ -135,7 +138,7 @@ public final class Router implements AutoCloseable {
       RouterConfig config, CollectorRegistry registry, Health health, @Nullable String az)
       throws IOException {
     var versionFile = VersionFile.open(config.data(), /* fsync= */ true);
-    DurableFile.createDirectories(config.data(), /* fsync= */ true);
+    PrivateDirectory.createOrRestrict(config.data(), /* fsync= */ true);
     versionFile.tryRepairFiles();
     var parts = new Closing();
     try {
@@ -261,6 +264,14 @@ public final class Router implements AutoCloseable {
                   services.pipeline(),
                   services.clock(),
                   new TriggerSecrets(map::image, config.security()),
+                  new TriggerPermits(
+                      new OwnerApproval(
+                          Approvals.in(config.data()),
+                          Approvals.ofUser(System.getenv()),
+                          () -> map.image().clusterId(),
+                          controlPlane.triggers()::list),
+                      services.authorizer(),
+                      identities),
                   config.host()
                       + ":"
                       + http.port()

@@ -59,8 +59,8 @@ final class RouterRole implements Role {
   private static final Setting<Boolean> LOCAL_TRIGGERS =
       Setting.ofSwitch(
           "local-triggers",
-          "Let triggers run commands and write files on this machine. Any client of the control plane"
-              + " can add triggers. On by default if the control plane is on loopback.");
+          "Let triggers run commands and write files on this machine. Without security, the router's user"
+              + " must approve each one. On by default if the control plane is on loopback.");
 
   private static final Setting<Boolean> PLAIN_HTTP =
       Setting.ofSwitch(

@@ -13,19 +13,26 @@ import java.util.List;
  * @param leaves whether it accepts no further triggers
  * @param localByDefault {@code local} is set only because the router reaches the control plane over
  *     loopback
+ * @param checksPermits whether it checks before each delivery that the trigger may deliver. Routers
+ *     before release 0.6.0 run whatever they are assigned
  */
 public record HeldTriggers(
-    String router, boolean local, List<Held> held, boolean leaves, boolean localByDefault) {
+    String router,
+    boolean local,
+    List<Held> held,
+    boolean leaves,
+    boolean localByDefault,
+    boolean checksPermits) {
   public HeldTriggers {
     held = List.copyOf(held);
   }
 
   public HeldTriggers(String router, boolean local, List<Held> held, boolean leaves) {
-    this(router, local, held, leaves, false);
+    this(router, local, held, leaves, false, true);
   }
 
   public HeldTriggers withLocalByDefault(boolean byDefault) {
-    return new HeldTriggers(router, local, held, leaves, byDefault);
+    return new HeldTriggers(router, local, held, leaves, byDefault, checksPermits);
   }
 
   public record Held(TriggerProgress progress, TriggerHealth health) {}
@@ -36,7 +43,8 @@ public record HeldTriggers(
             .setRouter(router)
             .setLocal(local)
             .setLeaves(leaves)
-            .setLocalByDefault(localByDefault);
+            .setLocalByDefault(localByDefault)
+            .setChecksPermits(checksPermits);
     for (var each : held) {
       message
           .addHeldBuilder()
@@ -56,6 +64,7 @@ public record HeldTriggers(
                     TriggerCodec.decode(each.getProgress()), TriggerCodec.decode(each.getHealth())))
             .toList(),
         message.getLeaves(),
-        message.getLocalByDefault());
+        message.getLocalByDefault(),
+        message.getChecksPermits());
   }
 }

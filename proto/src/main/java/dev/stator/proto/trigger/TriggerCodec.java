@@ -9,6 +9,7 @@ import dev.stator.model.trigger.TriggerOptions;
 import dev.stator.model.trigger.TriggerProgress;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
+import dev.stator.model.trigger.TriggerStop;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.proto.log.StreamCodec;
 import dev.stator.proto.wire.ShardPlaceMessage;
@@ -86,7 +87,8 @@ public final class TriggerCodec {
             .setBisect(options.bisect())
             .setReportFailures(options.reportFailures())
             .setDeadLetters(options.deadLetters())
-            .setTimeoutMillis(options.timeout().toMillis());
+            .setTimeoutMillis(options.timeout().toMillis())
+            .setCreator(spec.creator());
     switch (spec.target()) {
       case TriggerTarget.Http(var url, var property) ->
           message.setHttp(url).setAuthorizationProperty(property);
@@ -134,7 +136,8 @@ public final class TriggerCodec {
             message.getBisect(),
             message.getReportFailures(),
             message.getDeadLetters(),
-            Duration.ofMillis(message.getTimeoutMillis())));
+            Duration.ofMillis(message.getTimeoutMillis())),
+        message.getCreator());
   }
 
   public static TriggerProgressMessage encode(TriggerProgress progress) {
@@ -169,6 +172,12 @@ public final class TriggerCodec {
             .setLastError(health.lastError())
             .setLastErrorMillis(health.lastErrorMillis())
             .setNote(health.note());
+    var stop = health.stop();
+    if (stop != null) {
+      message
+          .setStop(TriggerHealthMessage.Stop.valueOf(stop.cause().name()))
+          .setStopDetail(stop.detail());
+    }
     health
         .lagMillis()
         .forEach((id, millis) ->
@@ -191,7 +200,13 @@ public final class TriggerCodec {
                     TriggerHealthMessage.Lag::getMillis)),
         message.getLastError(),
         message.getLastErrorMillis(),
-        message.getNote());
+        message.getNote(),
+        switch (message.getStop()) {
+          case NONE, UNRECOGNIZED -> null;
+          case NOT_ALLOWED, NOT_APPROVED, CREATOR_DELETED, CREATOR_DENIED ->
+              new TriggerStop(
+                  TriggerStop.Cause.valueOf(message.getStop().name()), message.getStopDetail());
+        });
   }
 
   /** Sorts the checkpoints, so that every member produces the same bytes. */

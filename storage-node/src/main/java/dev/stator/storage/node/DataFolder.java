@@ -2,8 +2,8 @@ package dev.stator.storage.node;
 
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.rpc.map.VersionFile;
-import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import dev.stator.runtime.lifecycle.ListenPorts;
 import dev.stator.storage.replica.Catalog;
 import dev.stator.storage.replica.CatalogEntry;
@@ -43,7 +43,7 @@ public final class DataFolder implements AutoCloseable {
   public static DataFolder open(StorageNodeConfig config) throws IOException {
     var root = config.data();
     var versionFile = VersionFile.open(root, config.durable());
-    DurableFile.createDirectories(root, config.durable());
+    PrivateDirectory.createOrRestrict(root, config.durable());
     var lockFile =
         FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     var folder = new DataFolder(root, lockFile, new LinkedHashMap<>(), versionFile);

@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import dev.stator.testing.TestProcess;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +151,152 @@ class ConsoleClusterAccessTest {
       expect("perform: stator:ViewStatus", endpoint, ofTable);
     }
     assertEquals("{}", call("schedules/remove", ofTable));
+  }
+
+  @Test
+  void aTriggerDeliversOnlyWhileItsUserMayReadTheStream() throws Exception {
+    String table = server.newTable();
+    String fromHere =
+        "{'Effect':'Allow','Action':'dynamodb:*','Resource':'*','Condition':{'IpAddress':{'aws:SourceIp':'127.0.0.0/8'},'Bool':{'aws:SecureTransport':'true'}}}";
+    user.setPolicy(MANAGE_TRIGGERS, fromHere);
+    try (var trigger = new AddedTrigger(table)) {
+      trigger.awaitDelivery(trigger.put("first"));
+
+      user.setPolicy(User.allowAllExcept("dynamodb:GetRecords"));
+      trigger.put("second");
+      trigger.awaitStop("may no longer read the stream");
+      expect("\"state\":\"STOPPED\"", "triggers/list", "{'table':'%s'}".formatted(table));
+      assertFalse(trigger.received.toString().contains("second"));
+      user.setPolicy(fromHere);
+      trigger.awaitDelivery("second");
+
+      String denial =
+          "{'Effect':'Deny','Principal':{'AWS':'%s'},'Action':'dynamodb:GetRecords','Resource':'*'}"
+              .formatted(user.arn());
+      String stream = "'ResourceArn':'%s'".formatted(server.streamArn(table));
+      server
+          .admin()
+          .dynamo(
+              "PutResourcePolicy",
+              "{%s,'Policy':'%s'}".formatted(stream, User.policy(denial).replace("'", "\\'")))
+          .ok();
+      trigger.awaitStop("may no longer read the stream");
+    }
+  }
+
+  @Test
+  void aTriggerOfARoleKeepsItsSessionPolicyAndStopsWithTheRole() throws Exception {
+    String table = server.newTable();
+    var admin = server.admin();
+    String trust =
+        "{'Effect':'Allow','Principal':{'AWS':'%s'},'Action':'sts:AssumeRole'}"
+            .formatted(user.arn());
+    String role =
+        admin
+            .query(
+                "iam:CreateRole", "RoleName", table, "AssumeRolePolicyDocument", User.policy(trust))
+            .ok()
+            .element("Arn");
+    String all = User.policy(allow("*", "*"));
+    admin
+        .query("iam:PutRolePolicy", "RoleName", table, "PolicyName", "all", "PolicyDocument", all)
+        .ok();
+    String limit =
+        admin
+            .query("iam:CreatePolicy", "PolicyName", table, "PolicyDocument", all)
+            .ok()
+            .element("Arn");
+    user.setPolicy(allow("sts:AssumeRole", "*"));
+    var keys =
+        user.caller()
+            .query(
+                "sts:AssumeRole",
+                "RoleArn",
+                role,
+                "RoleSessionName",
+                "web",
+                "PolicyArns.member.1.arn",
+                limit)
+            .ok();
+    expect(
+        "assumed-role",
+        "sign-in",
+        "{'accessKeyId':'%s','secretAccessKey':'%s','sessionToken':'%s'}"
+            .formatted(
+                keys.element("AccessKeyId"),
+                keys.element("SecretAccessKey"),
+                keys.element("SessionToken")));
+    try (var trigger = new AddedTrigger(table)) {
+      trigger.awaitDelivery(trigger.put("first"));
+      admin.query("iam:DeletePolicy", "PolicyArn", limit).ok();
+      trigger.awaitStop("may no longer read the stream");
+      admin.query("iam:DeleteRolePolicy", "RoleName", table, "PolicyName", "all").ok();
+      admin.query("iam:DeleteRole", "RoleName", table).ok();
+      trigger.awaitStop("has been deleted");
+    }
+  }
+
+  /** A trigger that the signed-in user adds in the console, and its destination. */
+  private final class AddedTrigger implements AutoCloseable {
+    final List<String> received = new CopyOnWriteArrayList<>();
+    private final String table;
+    private final HttpServer destination;
+    private final long id;
+
+    AddedTrigger(String table) throws Exception {
+      this.table = table;
+      destination =
+          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      destination.createContext(
+          "/",
+          exchange -> {
+            try (exchange) {
+              received.add(
+                  new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+              exchange.sendResponseHeaders(200, -1);
+            }
+          });
+      destination.start();
+      String add =
+          "{'table':'%s','url':'http://127.0.0.1:%d/'}"
+              .formatted(table, destination.getAddress().getPort());
+      id = Long.parseLong(expect("{\"name\":\"t", "triggers/add", add).replaceAll("\\D", ""));
+    }
+
+    String put(String key) {
+      server
+          .admin()
+          .dynamo(
+              "PutItem",
+              "{'TableName':'%s','Item':{'p':{'S':'%s'},'s':{'N':'1'}}}".formatted(table, key))
+          .ok();
+      return key;
+    }
+
+    void awaitDelivery(String key) {
+      Await.until(key + " is delivered", () -> received.toString().contains(key));
+    }
+
+    void awaitStop(String reason) {
+      Await.until("the trigger stops", () -> command("list", table).contains(reason));
+    }
+
+    private String command(String action, String argument) {
+      var stator = server.stator();
+      var result =
+          TestProcess.run(
+              stator.asAdministrator(
+                  TestProcess.stator(
+                      "trigger", action, argument, "--endpoint=" + stator.endpoint())));
+      assertEquals(0, result.exitCode(), result.output());
+      return result.output();
+    }
+
+    @Override
+    public void close() {
+      destination.stop(0);
+      command("remove", "t" + id);
+    }
   }
 
   /** The table stays empty, so the trigger sends nothing. */

@@ -7,10 +7,8 @@ import dev.stator.client.TableArgument;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.trigger.AuthorizationValue;
+import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
-import dev.stator.proto.trigger.ShownTrigger;
-import dev.stator.runtime.retry.Poll;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,9 +38,6 @@ import picocli.CommandLine.Parameters;
           + " [\"1959\"]}}}}'"
     })
 final class AddCommand implements Callable<Integer> {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
   @Parameters(paramLabel = "TABLE", description = TableArgument.HELP)
   private String table = "";
 
@@ -51,7 +46,8 @@ final class AddCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-wait",
-      description = "Return without waiting for a router to start the trigger.")
+      description =
+          "Return once the starting position is fixed, without waiting for deliveries to start.")
   private boolean noWait;
 
   @Option(names = "--json", description = "Print the trigger as JSON.")
@@ -75,9 +71,16 @@ final class AddCommand implements Callable<Integer> {
               "",
               delivery.target(),
               delivery.options());
-      var added = admin.ask(client -> client.triggers().add(spec, header));
+      var added =
+          admin.ask(client ->
+              client
+                  .triggers()
+                  .addPositioned(
+                      spec, header, recorded -> approver(admin, recorded, spec).approve()));
       var shown =
-          noWait ? TriggerText.shown(admin, added.triggerId()) : begun(admin, added.triggerId());
+          noWait
+              ? TriggerText.shown(admin, added.triggerId())
+              : approver(admin, added, spec).awaitStart();
       if (json) {
         System.out.print(TriggerText.json(shown));
       } else {
@@ -91,6 +94,12 @@ final class AddCommand implements Callable<Integer> {
       }
       return 0;
     }
+  }
+
+  private static TriggerApprover approver(
+      AdminClient admin, TriggerRecord added, TriggerSpec entered) {
+    return new TriggerApprover(
+        admin, TriggerRecord.of(added.triggerId(), entered, added.createdMillis()));
   }
 
   /**
@@ -115,11 +124,5 @@ final class AddCommand implements Callable<Integer> {
         + (spec.local()
             ? " Commands, files and dead letters need a router with --local-triggers."
             : "");
-  }
-
-  /** Waits until the trigger has started, after which it delivers every change. */
-  private static ShownTrigger begun(AdminClient admin, long triggerId) throws InterruptedException {
-    return Poll.of(START_TIMEOUT, POLL_INTERVAL)
-        .until(() -> TriggerText.shown(admin, triggerId), TriggerText::begun);
   }
 }

@@ -15,6 +15,9 @@ final class RemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return change.run((client, id) -> client.remove(id), "is removed");
+    return change.run(
+        (client, id) -> client.remove(id),
+        "is removed",
+        (admin, removed) -> new TriggerApprover(admin, removed).revoke());
   }
 }

@@ -1,10 +1,12 @@
 package dev.stator.client.operate.trigger;
 
+import dev.stator.admin.AdminClient;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.rpc.control.TriggerClient;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,17 +29,26 @@ final class TriggerChange {
     TriggerRecord make(TriggerClient client, long triggerId);
   }
 
+  static long idOf(String name) {
+    var id = NAME.matcher(name);
+    if (!id.matches()) {
+      throw CommandFailure.usage(
+          "'" + name + "' is not a trigger name.", "Run 'stator trigger list' for the names.");
+    }
+    return Long.parseLong(id.group(1));
+  }
+
   /** Applies the change, and returns the command's exit code. */
   int run(Change change, String done) {
+    return run(change, done, (_, _) -> {});
+  }
+
+  int run(Change change, String done, BiConsumer<AdminClient, TriggerRecord> after) {
     return Guarded.run(() -> {
-      var id = NAME.matcher(name);
-      if (!id.matches()) {
-        throw CommandFailure.usage(
-            "'" + name + "' is not a trigger name.", "Run 'stator trigger list' for the names.");
-      }
+      long id = idOf(name);
       try (var admin = cluster.connect()) {
-        var trigger =
-            admin.ask(client -> change.make(client.triggers(), Long.parseLong(id.group(1))));
+        var trigger = admin.ask(client -> change.make(client.triggers(), id));
+        after.accept(admin, trigger);
         System.out.print(
             json ? TriggerText.json(trigger) : "Trigger " + trigger.name() + " " + done + ".\n");
         return 0;

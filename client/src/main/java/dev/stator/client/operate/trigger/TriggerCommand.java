@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       AddCommand.class,
       ListCommand.class,
+      ApproveCommand.class,
       PauseCommand.class,
       ResumeCommand.class,
       RemoveCommand.class
@@ -23,6 +24,6 @@ public final class TriggerCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Missing subcommand: add, list, pause, resume or remove.");
+        spec.commandLine(), "Missing subcommand: add, list, approve, pause, resume or remove.");
   }
 }

@@ -31,9 +31,9 @@ final class TriggerText {
             new CommandFailure("The trigger t" + triggerId + " was removed.", "Add it again."));
   }
 
-  /** Whether the trigger has started, so that it misses no later change. */
+  /** Whether a router delivers the trigger's changes. */
   static boolean begun(ShownTrigger shown) {
-    return shown.runs() && shown.trigger().begun();
+    return shown.runs() && shown.trigger().begun() && shown.stop() == null;
   }
 
   static String columns(List<ShownTrigger> triggers) {
@@ -74,6 +74,9 @@ final class TriggerText {
       rows.addFirst(List.of("", "SHARD", "NEXT", "LAG"));
       text.append(Columns.align(rows));
     }
+    if (shown.stop() != null) {
+      text.append(trigger.name()).append(" is stopped. ").append(stopReason(shown)).append('\n');
+    }
     if (!health.note().isEmpty()) {
       text.append(trigger.name()).append(": ").append(health.note()).append('\n');
     }
@@ -85,6 +88,11 @@ final class TriggerText {
           .append(health.lastError().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " "))
           .append('\n');
     }
+  }
+
+  private static String stopReason(ShownTrigger shown) {
+    var stop = shown.stop();
+    return stop == null ? "" : stop.describe(shown.trigger().name());
   }
 
   private static List<Map.Entry<ShardId, ShardCheckpoint>> places(TriggerRecord trigger) {
@@ -144,6 +152,7 @@ final class TriggerText {
     json.writeNumberField("lagMillis", health.lagMillisMax());
     json.writeNumberField("delivered", health.delivered());
     json.writeNumberField("givenUp", health.givenUp());
+    json.writeStringField("stopReason", stopReason(shown));
     json.writeStringField("note", health.note());
     json.writeStringField("lastError", health.lastError());
     json.writeNumberField("lastErrorMillis", health.lastErrorMillis());

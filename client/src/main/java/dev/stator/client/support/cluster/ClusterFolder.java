@@ -4,6 +4,7 @@ import dev.stator.client.CommandFailure;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
@@ -57,7 +58,7 @@ record ClusterFolder(Path path, @Nullable SecurityDirectory security) {
           wanted == null
               ? Files.createTempDirectory("stator-cluster-")
               : DurableFile.createDirectories(wanted.toAbsolutePath(), /* fsync= */ true);
-      Files.createDirectories(folder.resolve("logs"));
+      PrivateDirectory.createOrRestrict(folder.resolve("logs"), /* fsync= */ false);
       return folder;
     } catch (IOException e) {
       throw new CommandFailure(

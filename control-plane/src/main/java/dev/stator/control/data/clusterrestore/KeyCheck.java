@@ -24,7 +24,9 @@ final class KeyCheck {
 
   KeyCheck(DataServices services, SavedMetadata metadata) {
     this.services = services;
-    this.missing = missingCustomerKeys(services.image(), metadata);
+    // Anyone can give an open cluster a backup, so it must not open the files that one names.
+    this.missing =
+        services.keys().hasKeys() ? missingCustomerKeys(services.image(), metadata) : Map.of();
   }
 
   /**

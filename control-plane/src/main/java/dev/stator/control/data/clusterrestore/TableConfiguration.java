@@ -304,7 +304,8 @@ final class TableConfiguration {
             options.bisect(),
             options.reportFailures(),
             options.deadLetters(),
-            options.timeout()));
+            options.timeout()),
+        spec.creator());
   }
 
   private static void requireNotRefused(MetadataResult result) throws IOException {

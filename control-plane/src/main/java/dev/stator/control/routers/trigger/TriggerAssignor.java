@@ -119,6 +119,19 @@ public final class TriggerAssignor {
     return held.local() && !(exposed && held.localByDefault());
   }
 
+  /**
+   * If no router can run a new trigger, any router stores its starting positions and releases it.
+   * The trigger then misses nothing, however late its own router starts.
+   */
+  private boolean mayHold(HeldTriggers held, TriggerRecord trigger) {
+    if (!held.checksPermits() && !trigger.spec().creator().isEmpty()) {
+      return false;
+    }
+    return !trigger.spec().local()
+        || runsLocalTriggers(held)
+        || (held.checksPermits() && !trigger.begun() && leases.routersFor(trigger) == 0);
+  }
+
   private long confirm() throws InterruptedException {
     long term = log.confirm();
     if (term < 0) {
@@ -154,7 +167,7 @@ public final class TriggerAssignor {
           && trigger.token() == each.progress().token()
           && trigger.router().equals(held.router())) {
         leases.renew(trigger, each.health());
-        if (!trigger.paused()) {
+        if (!trigger.paused() && mayHold(held, trigger)) {
           kept.add(trigger.triggerId());
         }
       }
@@ -176,9 +189,7 @@ public final class TriggerAssignor {
       if (taken.size() == ASSIGNMENTS_PER_POLL_MAX) {
         break;
       }
-      if (own + taken.size() < share
-          && (runsLocalTriggers(held) || !trigger.spec().local())
-          && !leases.held(trigger)) {
+      if (own + taken.size() < share && mayHold(held, trigger) && !leases.held(trigger)) {
         var command = new TakeTrigger(trigger.triggerId(), trigger.token(), held.router());
         if (log.propose(term, Bytes.EMPTY, command) instanceof MetadataResult.Trigger(var now)) {
           leases.renew(now, TriggerHealth.UNKNOWN);

@@ -63,6 +63,11 @@ final class TriggerHandler {
     // Stored filters are not validated again, so a new syntax cannot make the metadata unreadable.
     spec.options().filters().forEach(EventPattern::parse);
     requireAllowedTarget(spec);
+    if (!spec.creator().isEmpty()
+        && history.latest().clusterVersion() < TriggerSpec.CREATOR_SINCE_VERSION) {
+      throw Responder.refused(
+          "A trigger of a user or role needs cluster version 6. Run 'stator upgrade finalize' first.");
+    }
     if (!limits.hasRoomFor(requestId, spec)) {
       throw Responder.refused(
           "The filters and settings of all triggers are limited to %d MiB. Remove a trigger first."

@@ -273,10 +273,40 @@ class TriggerAssignorTest {
   void commandsRunOnlyWhereTheyMay() throws Exception {
     long http = add();
     long command = add(new TriggerTarget.Command("true"));
-    var stranger = desk.run(new HeldTriggers("s", false, List.of(), false));
+    var stranger = desk.run(earlierRelease("s", false));
     assertEquals(List.of(http), stranger.taken().stream().map(TriggerRecord::triggerId).toList());
     assertEquals(
         List.of(command), run("a").taken().stream().map(TriggerRecord::triggerId).toList());
+  }
+
+  private static HeldTriggers earlierRelease(String router, boolean local) {
+    return new HeldTriggers(router, local, List.of(), false, false, /* checksPermits= */ false);
+  }
+
+  @Test
+  void anyRouterStoresThePositionOfATriggerThatNoneCanRun() throws Exception {
+    long id = add(new TriggerTarget.Command("true"));
+    var idle = HeldTriggers.decode(new HeldTriggers("s", false, List.of(), false).encode());
+    var taken = desk.run(idle).taken().getFirst();
+    var held = new HeldTriggers.Held(progress(taken, 4), TriggerHealth.UNKNOWN);
+    assertEquals(Set.of(), desk.run(new HeldTriggers("s", false, List.of(held), false)).kept());
+    pass(TriggerLeaseClock.LEASE);
+    assertEquals(List.of(), desk.run(idle).taken());
+    assertEquals(1, run("a").taken().size());
+    assertEquals(SequenceNumber.of(4), place(id));
+
+    add(new TriggerTarget.Command("true"));
+    assertEquals(List.of(), desk.run(idle).taken(), "router a can run it");
+  }
+
+  @Test
+  void aRouterOfAnEarlierReleaseGetsNoTriggerWithACreator() throws Exception {
+    var target = new TriggerTarget.Http("http://h/");
+    apply(
+        new AddTrigger(
+            new TriggerSpec("0", "r", "Music", "", target, TriggerOptions.DEFAULT, "user")));
+    assertEquals(List.of(), desk.run(earlierRelease("old", true)).taken());
+    assertEquals("user", run("a").taken().getFirst().spec().creator());
   }
 
   @Test
@@ -284,7 +314,7 @@ class TriggerAssignorTest {
     add(new TriggerTarget.Command("true"));
     exposed = true;
     desk = desk();
-    var onLoopback = new HeldTriggers("r", true, List.of(), false).withLocalByDefault(true);
+    var onLoopback = earlierRelease("r", true).withLocalByDefault(true);
     assertEquals(List.of(), desk.run(HeldTriggers.decode(onLoopback.encode())).taken());
     assertEquals(1, run("a").taken().size());
   }

@@ -96,6 +96,11 @@ public final class ArchiveKeys {
     return configured == null ? 0 : configured.ring().currentId();
   }
 
+  /** Whether the cluster is secure. An open one has no keys. */
+  public boolean hasKeys() {
+    return security.enabled();
+  }
+
   /** Unwraps a key. It may call a provider, so call it once for each task. */
   public FileKey open(ArchiveKey key) throws IOException {
     var opened = unwrap(key);

@@ -3,6 +3,7 @@ package dev.stator.archive.store;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,7 +12,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -106,13 +106,7 @@ final class DirectoryTree {
 
   /** Other users get no access, because the root holds the items of all backups and exports. */
   private void createRoot() throws IOException {
-    if (!Files.isDirectory(root)) {
-      var parent = parentOf(root);
-      DurableFile.createDirectories(parent, /* fsync= */ true);
-      Files.createDirectories(
-          root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
-      DurableFile.fsyncNewEntry(root);
-    }
+    PrivateDirectory.create(root, /* fsync= */ true);
   }
 
   /** Fsyncs every level, because a concurrent writer may have created one and not fsynced it. */

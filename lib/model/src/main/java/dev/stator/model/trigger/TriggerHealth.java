@@ -2,6 +2,7 @@ package dev.stator.model.trigger;
 
 import dev.stator.model.stream.ShardId;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A trigger's health, as reported by the router that runs it. It is not stored.
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param lastError the last error since that router took the trigger, or empty
  * @param lastErrorMillis since 1970
  * @param note a remark for the operator, such as that the stream has ended, or empty
+ * @param stop null unless the trigger may not deliver
  */
 public record TriggerHealth(
     long delivered,
@@ -20,8 +22,9 @@ public record TriggerHealth(
     Map<ShardId, Long> lagMillis,
     String lastError,
     long lastErrorMillis,
-    String note) {
-  public static final TriggerHealth UNKNOWN = new TriggerHealth(0, 0, Map.of(), "", 0, "");
+    String note,
+    @Nullable TriggerStop stop) {
+  public static final TriggerHealth UNKNOWN = new TriggerHealth(0, 0, Map.of(), "", 0, "", null);
 
   public TriggerHealth {
     lagMillis = Map.copyOf(lagMillis);

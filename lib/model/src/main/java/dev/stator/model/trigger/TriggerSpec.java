@@ -7,6 +7,8 @@ import dev.stator.model.cluster.ClusterImage;
  *
  * @param account twelve digits
  * @param streamLabel identifies the stream to deliver. Later streams of the table are not delivered
+ * @param creator the encoded user or role session whose permissions the trigger needs. It is empty
+ *     on an open cluster, for the admin certificate, and before {@link #CREATOR_SINCE_VERSION}
  */
 public record TriggerSpec(
     String account,
@@ -14,7 +16,20 @@ public record TriggerSpec(
     String table,
     String streamLabel,
     TriggerTarget target,
-    TriggerOptions options) {
+    TriggerOptions options,
+    String creator) {
+  public static final int CREATOR_SINCE_VERSION = 6;
+
+  /** Creates a trigger to which no policy applies. */
+  public TriggerSpec(
+      String account,
+      String region,
+      String table,
+      String streamLabel,
+      TriggerTarget target,
+      TriggerOptions options) {
+    this(account, region, table, streamLabel, target, options, "");
+  }
 
   public String tableKey() {
     return ClusterImage.tableKey(account, region, table);
@@ -26,10 +41,10 @@ public record TriggerSpec(
   }
 
   public TriggerSpec withTarget(TriggerTarget other) {
-    return new TriggerSpec(account, region, table, streamLabel, other, options);
+    return new TriggerSpec(account, region, table, streamLabel, other, options, creator);
   }
 
   public TriggerSpec ofStream(String label) {
-    return new TriggerSpec(account, region, table, label, target, options);
+    return new TriggerSpec(account, region, table, label, target, options, creator);
   }
 }

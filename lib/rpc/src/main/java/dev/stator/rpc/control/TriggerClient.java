@@ -12,8 +12,10 @@ import dev.stator.proto.wire.AddTriggerRequest;
 import dev.stator.proto.wire.ChangeTriggerRequest;
 import dev.stator.proto.wire.ChangeTriggerRequest.Change;
 import dev.stator.proto.wire.TriggersRequest;
+import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class TriggerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RUN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final LeaderCalls calls;
   private final Supplier<ByteString> requestIds;
@@ -33,7 +37,50 @@ public final class TriggerClient {
     this.requestIds = requestIds;
   }
 
-  /** Records a trigger, which a router starts shortly afterwards. */
+  /**
+   * Adds a trigger that gets every write after this call. If it starts at LATEST, this waits until
+   * a router has stored that position, and removes the trigger again if none does.
+   *
+   * @param onRecorded gets the trigger before the wait
+   */
+  public TriggerRecord addPositioned(
+      TriggerSpec spec,
+      @Nullable AuthorizationValue authorization,
+      Consumer<TriggerRecord> onRecorded) {
+    return addPositioned(spec, authorization, onRecorded, POSITION_TIMEOUT);
+  }
+
+  /** Like the other overload, with a limit for the wait. */
+  public TriggerRecord addPositioned(
+      TriggerSpec spec,
+      @Nullable AuthorizationValue authorization,
+      Consumer<TriggerRecord> onRecorded,
+      Duration timeout) {
+    var added = add(spec, authorization);
+    onRecorded.accept(added);
+    if (spec.options().fromStart() || awaitPosition(added, timeout)) {
+      return added;
+    }
+    remove(added.triggerId());
+    throw new RefusedException(
+        "The trigger was not added, because no router has found the stream's latest position within %d seconds. Check the routers and the table with 'stator cluster health', or start at TRIM_HORIZON."
+            .formatted(timeout.toSeconds()));
+  }
+
+  private boolean awaitPosition(TriggerRecord added, Duration timeout) {
+    try {
+      return Poll.of(timeout, POLL_INTERVAL)
+          .until(() ->
+              list().stream()
+                  .map(ShownTrigger::trigger)
+                  .anyMatch(each -> each.triggerId() == added.triggerId() && each.begun()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ControlPlaneUnavailableException("The wait for the trigger was interrupted.", e);
+    }
+  }
+
+  /** Records a trigger. Its position is not fixed until a router starts it. */
   public TriggerRecord add(TriggerSpec spec) {
     return add(spec, null);
   }

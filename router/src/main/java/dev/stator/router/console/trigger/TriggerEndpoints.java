@@ -13,8 +13,8 @@ import dev.stator.router.console.endpoint.ConsoleJson;
 import dev.stator.router.console.endpoint.ConsoleServices;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.table.TableArn;
-import dev.stator.router.security.access.AccessCheck;
 import dev.stator.router.security.access.RequestAccess;
+import dev.stator.router.security.access.TriggerCreator;
 import dev.stator.rpc.control.TriggerClient;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +22,6 @@ import java.util.function.BiFunction;
 
 /** The endpoints under {@code triggers/}. Each takes the name of a table in the router's region. */
 public final class TriggerEndpoints {
-  /** The details with which a client reads a stream itself. */
-  private static final List<String> STREAM_ACTIONS =
-      List.of("dynamodb:DescribeStream", "dynamodb:GetShardIterator", "dynamodb:GetRecords");
-
   private final ConsoleServices services;
 
   private TriggerEndpoints(ConsoleServices services) {
@@ -70,18 +66,28 @@ public final class TriggerEndpoints {
       throw ConsoleException.refused(
           "An authorization header needs cluster version 2. Run 'stator upgrade finalize' first.");
     }
+    if (call.principal().identity() != null
+        && image.clusterVersion() < TriggerSpec.CREATOR_SINCE_VERSION) {
+      throw ConsoleException.refused(
+          "A trigger of a user or role needs cluster version 6. Run 'stator upgrade finalize' first.");
+    }
     // With the label, the control plane refuses any stream but the one that was authorized.
     var spec =
         new TriggerSpec(
-            arn.account(), arn.region(), name, stream.label(), request.target(), request.options());
-    return reply(call, client().add(spec, request.authorization()));
+            arn.account(),
+            arn.region(),
+            name,
+            stream.label(),
+            request.target(),
+            request.options(),
+            TriggerCreator.encode(call.principal()));
+    return reply(call, client().addPositioned(spec, request.authorization(), _ -> {}));
   }
 
   private static void requireStreamAccess(ConsoleCall call, TableArn table, String label) {
-    var stream = call.authorizer().resources().stream(table, label);
     var access = new RequestAccess(call.principal());
-    for (String action : STREAM_ACTIONS) {
-      call.authorizer().require(access, new AccessCheck(action, stream));
+    for (var check : TriggerCreator.streamChecks(call.authorizer(), table, label)) {
+      call.authorizer().require(access, check);
     }
   }
 

@@ -65,7 +65,7 @@ record TriggerView(
         health.givenUp(),
         QUOTED_OUTPUT.matcher(health.lastError()).replaceFirst("$1"),
         health.lastErrorMillis(),
-        health.note(),
+        note(shown, manages),
         options.batchSize(),
         options.batchWindow().toSeconds(),
         options.fromStart(),
@@ -75,6 +75,14 @@ record TriggerView(
         options.bisect(),
         options.reportFailures(),
         options.timeout().toSeconds());
+  }
+
+  private static String note(ShownTrigger shown, boolean manages) {
+    var stop = shown.stop();
+    if (stop == null) {
+      return shown.health().note();
+    }
+    return manages ? stop.describe(shown.trigger().name()) : stop.reason();
   }
 
   /** Returns the URL's scheme, host and port. */

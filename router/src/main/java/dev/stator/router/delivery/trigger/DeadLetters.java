@@ -2,6 +2,7 @@ package dev.stator.router.delivery.trigger;
 
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class DeadLetters {
 
   /** Returns when the file is durable. */
   void write(EventBatch batch, String reason, int attempts) throws IOException {
-    DurableFile.createDirectories(folder, /* fsync= */ true);
+    PrivateDirectory.create(folder, /* fsync= */ true);
     var events = batch.events();
     var spec = batch.trigger().spec();
     var out = new JsonOutput().beginObject();

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * bisects. A split does not count as a retry, so only the change that keeps failing is discarded.
  * Changes that the stream has trimmed are always discarded.
  *
- * <p>If other shards need memory while a batch waits for a retry, the delivery is suspended: the
- * records are dropped and read again later. Only the retry counts and bisection are remembered.
+ * <p>If other shards need memory while a batch waits for a retry, or the trigger loses its permit,
+ * the delivery is suspended: the records are dropped and read again later. Only the retry counts
+ * and bisection are remembered.
  */
 final class Delivery {
   private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
@@ -49,6 +51,7 @@ final class Delivery {
   private final Destination destination;
   private final @Nullable DeadLetters deadLetters;
   private final StreamSource source;
+  private final BooleanSupplier mayDeliver;
   private final TriggerLease lease;
   private final TriggerProgressTracker tracker;
   private final TriggerMetrics metrics;
@@ -87,6 +90,7 @@ final class Delivery {
     this.destination = parts.destination();
     this.deadLetters = parts.deadLetters();
     this.source = parts.source();
+    this.mayDeliver = parts::mayDeliver;
     this.lease = parts.lease();
     this.tracker = parts.tracker();
     this.metrics = parts.metrics();
@@ -131,6 +135,10 @@ final class Delivery {
       var piece = withoutOld(left.pop());
       if (!piece.events().isEmpty()) {
         lease.await();
+        if (!mayDeliver.getAsBoolean()) {
+          left.push(piece);
+          throw suspend(Duration.ZERO);
+        }
         attempt(piece, reservation);
       }
     }

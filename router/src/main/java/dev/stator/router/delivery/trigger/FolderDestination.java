@@ -1,6 +1,7 @@
 package dev.stator.router.delivery.trigger;
 
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -32,7 +33,7 @@ final class FolderDestination implements Destination {
   }
 
   private void append(Path file, JoinedBytes lines) throws IOException {
-    DurableFile.createDirectories(folder, /* fsync= */ true);
+    PrivateDirectory.create(folder, /* fsync= */ true);
 
     try (var channel =
         FileChannel.open(

@@ -33,6 +33,11 @@ record Pace(
   /** Limits that growth, and therefore the delay of an idle shard's next record. */
   private static final int SCALED_SHARDS_MAX = 5_000;
 
+  /** Returns the interval between attempts of a trigger that is stopped or has no position yet. */
+  Duration recheck() {
+    return longestIdle.multipliedBy(5);
+  }
+
   /**
    * Returns the delay before an idle shard is read again.
    *

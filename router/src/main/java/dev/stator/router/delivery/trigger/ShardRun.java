@@ -39,9 +39,12 @@ final class ShardRun {
     this.shardCount = shardCount;
   }
 
-  /** Returns at the end of the shard. */
+  /** Returns at the end of the shard, or when the trigger may not deliver. */
   void run() throws InterruptedException, LeaseEndedException {
     while (!reader.place().done()) {
+      if (!parts.mayDeliver()) {
+        return;
+      }
       try (var memory = parts.memory().open()) {
         deliver(gather(memory), memory);
       } catch (Delivery.SuspendedException e) {

@@ -2,6 +2,7 @@ package dev.stator.router.delivery.trigger;
 
 import dev.stator.coordination.filter.EventPattern;
 import dev.stator.model.trigger.TriggerRecord;
+import dev.stator.router.delivery.trigger.permit.TriggerPermit;
 import dev.stator.router.support.memory.FairMemory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ record TriggerParts(
     List<EventPattern> filters,
     Destination destination,
     @Nullable DeadLetters deadLetters,
+    TriggerPermit permit,
     TriggerLease lease,
     TriggerProgressTracker tracker,
     TriggerMetrics metrics,
@@ -25,5 +27,12 @@ record TriggerParts(
     Pace pace) {
   TriggerParts {
     filters = List.copyOf(filters);
+  }
+
+  /** Checks the permit, and reports the result in the trigger's health. */
+  boolean mayDeliver() {
+    var stop = permit.check();
+    tracker.stopped(stop);
+    return stop == null;
   }
 }

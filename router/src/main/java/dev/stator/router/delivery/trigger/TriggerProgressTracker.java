@@ -5,6 +5,7 @@ import dev.stator.model.trigger.ShardCheckpoint;
 import dev.stator.model.trigger.TriggerHealth;
 import dev.stator.model.trigger.TriggerProgress;
 import dev.stator.model.trigger.TriggerRecord;
+import dev.stator.model.trigger.TriggerStop;
 import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +42,7 @@ final class TriggerProgressTracker {
   private String lastError = "";
   private long lastErrorMillis;
   private String note = "";
+  private @Nullable TriggerStop stop;
 
   TriggerProgressTracker(TriggerRecord trigger) {
     this.trigger = trigger;
@@ -140,6 +142,15 @@ final class TriggerProgressTracker {
     this.note = note;
   }
 
+  /** Records why the trigger may not deliver, or null if it may. */
+  synchronized void stopped(@Nullable TriggerStop why) {
+    stop = why;
+  }
+
+  synchronized boolean isStopped() {
+    return stop != null;
+  }
+
   /** Returns the progress that the control plane has not stored yet. */
   synchronized TriggerProgress progress(boolean givesBack) {
     // An outdated checkpoint would make expired records that were filtered out look like a gap.
@@ -168,6 +179,6 @@ final class TriggerProgressTracker {
     long now = System.currentTimeMillis();
     var lags = new HashMap<ShardId, Long>();
     waitingMillis.forEach((shard, since) -> lags.put(shard, Math.max(1, now - since)));
-    return new TriggerHealth(delivered, discarded, lags, lastError, lastErrorMillis, note);
+    return new TriggerHealth(delivered, discarded, lags, lastError, lastErrorMillis, note, stop);
   }
 }

@@ -91,7 +91,9 @@ final class TriggerRun {
     try {
       while (!parts.lease().over()) {
         look();
-        if (looks.tryAcquire(parts.pace().shards().toMillis(), TimeUnit.MILLISECONDS)) {
+        boolean runs = parts.tracker().begun() && !parts.tracker().isStopped();
+        var interval = runs ? parts.pace().shards() : parts.pace().recheck();
+        if (looks.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS)) {
           looks.drainPermits();
         }
       }
@@ -121,6 +123,10 @@ final class TriggerRun {
   private void look() throws InterruptedException, LeaseEndedException {
     parts.lease().await();
     try {
+      // A stopped trigger still gets its starting positions, so that it misses nothing.
+      if (!parts.mayDeliver() && parts.tracker().begun()) {
+        return;
+      }
       var shards = listShards();
       if (!parts.tracker().begun()) {
         parts.tracker().begin(start(shards));

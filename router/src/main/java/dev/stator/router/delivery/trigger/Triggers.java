@@ -3,10 +3,13 @@ package dev.stator.router.delivery.trigger;
 import dev.stator.coordination.filter.EventPattern;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
+import dev.stator.model.trigger.TriggerStop;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.proto.trigger.HeldTriggers;
 import dev.stator.proto.trigger.HeldTriggers.Held;
 import dev.stator.proto.trigger.TriggerLeases;
+import dev.stator.router.delivery.trigger.permit.TriggerPermit;
+import dev.stator.router.delivery.trigger.permit.TriggerPermits;
 import dev.stator.router.request.pipeline.Pipeline;
 import dev.stator.router.request.table.Tables;
 import dev.stator.router.support.memory.FairMemory;
@@ -46,6 +49,7 @@ public final class Triggers implements AutoCloseable {
   private final ControlPlane controlPlane;
   private final Function<TriggerSpec, StreamSource> sources;
   private final TriggerSecrets secrets;
+  private final Function<TriggerRecord, TriggerPermit> permits;
   private final String router;
   private final boolean local;
   private final TriggerMetrics metrics;
@@ -72,6 +76,7 @@ public final class Triggers implements AutoCloseable {
       ControlPlane controlPlane,
       Function<TriggerSpec, StreamSource> sources,
       TriggerSecrets secrets,
+      Function<TriggerRecord, TriggerPermit> permits,
       String router,
       boolean local,
       MemoryAccount memory,
@@ -80,6 +85,7 @@ public final class Triggers implements AutoCloseable {
     this.controlPlane = controlPlane;
     this.sources = sources;
     this.secrets = secrets;
+    this.permits = permits;
     this.router = router;
     this.local = local;
     this.metrics = new TriggerMetrics(registry);
@@ -95,6 +101,7 @@ public final class Triggers implements AutoCloseable {
       Pipeline pipeline,
       InstantSource clock,
       TriggerSecrets secrets,
+      TriggerPermits permits,
       String router,
       boolean local,
       MemoryAccount memory,
@@ -103,6 +110,7 @@ public final class Triggers implements AutoCloseable {
         controlPlane,
         spec -> new TableStreamSource(tables, pipeline, clock, spec),
         secrets,
+        permits::of,
         router,
         local,
         memory,
@@ -205,6 +213,9 @@ public final class Triggers implements AutoCloseable {
             options.filters().stream().map(EventPattern::parse).toList(),
             destination(spec),
             deadLetters.isEmpty() ? null : new DeadLetters(Path.of(deadLetters)),
+            spec.local() && !local
+                ? () -> new TriggerStop(TriggerStop.Cause.NOT_ALLOWED, "")
+                : permits.apply(trigger),
             lease,
             new TriggerProgressTracker(trigger),
             metrics,

@@ -80,7 +80,7 @@ record RequestKeys(Principal principal, Identity identity, AccessCheck check, In
   }
 
   /** Leaves out the zone of a link-local IPv6 address. */
-  private static List<String> address(@Nullable InetAddress address) {
+  static List<String> address(@Nullable InetAddress address) {
     if (address == null) {
       return List.of();
     }

@@ -53,7 +53,8 @@ public record Identity(
       Instant issuedAt,
       Instant expiresAt,
       @Nullable List<NamedPolicy> policies,
-      Set<String> trustedProviders) {}
+      Set<String> trustedProviders,
+      SessionClaims claims) {}
 
   /** Returns {@code aws:username}, which only users have. */
   public @Nullable String userName() {

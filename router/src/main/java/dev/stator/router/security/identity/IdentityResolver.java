@@ -84,7 +84,8 @@ public final class IdentityResolver {
             claims.issuedAt(),
             claims.expiresAt(),
             sessionPolicies(image, claims),
-            role.role().trustPolicy().policy().trustedProviders()));
+            role.role().trustPolicy().policy().trustedProviders(),
+            claims));
   }
 
   /** Returns an entity's inline and attached policies, including those of a user's groups. */

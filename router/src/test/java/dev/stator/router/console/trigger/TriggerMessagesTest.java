@@ -28,7 +28,7 @@ class TriggerMessagesTest {
 
   private static TriggerView view(TriggerTarget target, String lastError, boolean manages) {
     var spec = new TriggerSpec("a", "r", "Music", "label", target, TriggerOptions.DEFAULT);
-    var health = new TriggerHealth(0, 0, Map.of(), lastError, 1, "");
+    var health = new TriggerHealth(0, 0, Map.of(), lastError, 1, "", null);
     return TriggerView.of(new ShownTrigger(TriggerRecord.of(1, spec, 0), true, health), manages);
   }
 

@@ -6,6 +6,7 @@ import dev.stator.model.trigger.ShardCheckpoint;
 import dev.stator.model.trigger.TriggerOptions;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
+import dev.stator.model.trigger.TriggerStop;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.router.support.memory.FairMemory;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -47,6 +48,7 @@ final class Rig implements AutoCloseable {
     int retriesMax = TriggerOptions.ENDLESS;
     int recordAgeMaxSeconds = TriggerOptions.ENDLESS;
     boolean begun = true;
+    volatile @Nullable TriggerStop stop;
     boolean bisect;
     boolean reportFailures;
     @Nullable Path deadLetters;
@@ -95,6 +97,7 @@ final class Rig implements AutoCloseable {
                               return mayGoOn.getAsBoolean();
                             }),
                     letters == null ? null : new DeadLetters(letters),
+                    () -> options.stop,
                     lease,
                     tracker,
                     metrics,

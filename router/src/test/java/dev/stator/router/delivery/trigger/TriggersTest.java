@@ -8,6 +8,7 @@ import dev.stator.model.trigger.TriggerOptions;
 import dev.stator.model.trigger.TriggerProgress;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
+import dev.stator.model.trigger.TriggerStop;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.proto.trigger.HeldTriggers;
 import dev.stator.proto.trigger.TriggerLeases;
@@ -18,13 +19,18 @@ import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import io.prometheus.client.CollectorRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -32,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class TriggersTest {
   private final FakeStream stream = new FakeStream().open(1);
+  private volatile @Nullable TriggerStop stop;
   private final Records controlPlane = new Records();
 
   /** Assigns one trigger to the first router that asks, and records the reports. */
@@ -39,6 +46,7 @@ class TriggersTest {
     private TriggerRecord trigger = TriggerRecord.of(1, spec("http://127.0.0.1:1/"), 0);
     private Duration lease = Await.TIMEOUT;
     private final AtomicInteger requests = new AtomicInteger();
+    private volatile @Nullable TriggerStop reported;
     private boolean silent;
     private boolean paused;
 
@@ -69,6 +77,7 @@ class TriggersTest {
         throw new ControlPlaneUnavailableException("silent", new IllegalStateException());
       }
       held.held().forEach(each -> note(each.progress()));
+      held.held().forEach(each -> reported = each.health().stop());
       boolean free = trigger.router().isEmpty() && !paused && !held.leaves();
       if (free) {
         trigger = trigger.taken(held.router());
@@ -94,12 +103,17 @@ class TriggersTest {
   }
 
   private Triggers router(String name) {
+    return router(name, /* local= */ true);
+  }
+
+  private Triggers router(String name, boolean local) {
     return new Triggers(
         controlPlane,
         spec -> stream,
         new TriggerSecrets(() -> ClusterImage.EMPTY, Security.NONE),
+        _ -> () -> stop,
         name,
-        true,
+        local,
         new MemoryAccount(30 << 20),
         new CollectorRegistry(),
         Rig.PACE);
@@ -122,6 +136,68 @@ class TriggersTest {
         Await.until("it came", () -> came(endpoint).contains(first));
         assertEquals(List.of(first), came(endpoint));
       }
+    }
+  }
+
+  @Test
+  void aStoppedTriggerGetsItsPositionAndLosesNothing() throws Exception {
+    stream.put(1);
+    stop = new TriggerStop(TriggerStop.Cause.CREATOR_DENIED, "arn");
+    try (var endpoint = new Endpoint(event -> Answer.TAKEN)) {
+      controlPlane.use(TriggerRecord.of(1, spec(endpoint.url().toString()), 0));
+      try (var _ = router("a")) {
+        Await.until("it has begun", () -> controlPlane.trigger().begun());
+        assertEquals(stop, controlPlane.reported);
+        long first = stream.put(1);
+        stream.close(1, 2);
+        long second = stream.put(2);
+        awaitLeaseRequests(1);
+        assertEquals(List.of(), came(endpoint));
+        stop = null;
+        Await.until("it continues", () -> came(endpoint).contains(second));
+        assertEquals(List.of(first, second), came(endpoint));
+        Await.until("it reports that", () -> controlPlane.reported == null);
+      }
+    }
+  }
+
+  @Test
+  void aBatchIsNotRetriedWhileTheTriggerIsStopped() throws Exception {
+    var options = new Rig.Options();
+    long first = stream.put(1);
+    try (var endpoint =
+            new Endpoint(event -> {
+              options.stop = new TriggerStop(TriggerStop.Cause.CREATOR_DENIED, "arn");
+              return new Answer(500, "", Map.of());
+            });
+        var rig = new Rig(stream, endpoint, options)) {
+      Await.until("it fails", () -> rig.metric("stator_trigger_failures_total") > 0);
+      Await.throughout(
+          "it is not retried",
+          Rig.PACE.longestRetry().multipliedBy(10),
+          () -> rig.metric("stator_trigger_failures_total") == 1);
+      endpoint.answer(event -> Answer.TAKEN);
+      options.stop = null;
+      Await.until("it continues", () -> rig.next(1) > first);
+      assertEquals(1, rig.metric("stator_trigger_changes_total"));
+    }
+  }
+
+  @Test
+  void aRouterWithoutLocalTriggersOnlyStoresTheirPosition(@TempDir Path directory) {
+    var folder = directory.resolve("changes");
+    controlPlane.use(
+        TriggerRecord.of(
+            1, spec("http://h/").withTarget(new TriggerTarget.Folder(folder.toString())), 0));
+    try (var _ = router("a", /* local= */ false)) {
+      Await.until("it has begun", () -> controlPlane.trigger().begun());
+      assertEquals(new TriggerStop(TriggerStop.Cause.NOT_ALLOWED, ""), controlPlane.reported);
+      stream.put(1);
+      awaitLeaseRequests(1);
+    }
+    assertFalse(Files.exists(folder));
+    try (var _ = router("b")) {
+      Await.until("the record is written", () -> Files.exists(folder));
     }
   }
 

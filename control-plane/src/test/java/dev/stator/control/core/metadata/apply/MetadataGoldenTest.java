@@ -191,6 +191,12 @@ class MetadataGoldenTest {
         "add HTTP trigger with a header",
         new AddTrigger(
             spec(new TriggerTarget.Http("http://127.0.0.1/", "trigger-authorization/1"))));
+    var http = spec(new TriggerTarget.Http("http://127.0.0.1/"));
+    check(
+        "add trigger with a creator",
+        new AddTrigger(
+            new TriggerSpec(
+                "account", "region", "Table", "label", http.target(), http.options(), "creator")));
     check("add command trigger", new AddTrigger(spec(new TriggerTarget.Command("cat"))));
     check("add folder trigger", new AddTrigger(spec(new TriggerTarget.Folder("/out"))));
     check("pause trigger", new PauseTrigger(1, true));

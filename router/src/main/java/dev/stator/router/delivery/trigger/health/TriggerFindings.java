@@ -38,6 +38,12 @@ public final class TriggerFindings {
   /** The error is left out, because it can quote a URL or the destination's reply. */
   public static List<Finding> of(String name, TriggerHealth health, long nowMillis) {
     var subject = List.of("trigger " + name);
+    var stop = health.stop();
+    if (stop != null) {
+      return List.of(
+          CONSUMERS.failure(
+              subject, "The trigger is stopped. " + stop.reason(), stop.remedy(name)));
+    }
     long lagMillis = health.lagMillisMax();
     long errorAgeMillis = nowMillis - health.lastErrorMillis();
     if (lagMillis > FAILING_LAG.toMillis()
