@@ -32,7 +32,7 @@ final class IamJson {
     var form = new StringJoiner("&");
     form.add(pair("Action", operation)).add(pair("Version", QueryService.IAM.version()));
     parameters.names().forEach(name -> form.add(pair(name, parameters.text(name))));
-    return QueryRequest.parse(form.toString().getBytes(StandardCharsets.UTF_8));
+    return QueryRequest.parse(form.toString().getBytes(StandardCharsets.UTF_8)).inConsole();
   }
 
   /** Returns the members of the result. Values are strings, and so is an empty list. */

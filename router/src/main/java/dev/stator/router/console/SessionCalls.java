@@ -36,6 +36,7 @@ final class SessionCalls {
    * @param actions the console's actions that the user may perform on every resource
    * @param apiActions those of the {@link NavigationActions} that the user is allowed
    * @param signInRefusal why sign-in cannot work on this connection, or null
+   * @param signOutWarning set if a sign-out deleted the cookie but could not end the session
    */
   private record Session(
       boolean secure,
@@ -50,7 +51,8 @@ final class SessionCalls {
       boolean local,
       List<String> actions,
       List<String> apiActions,
-      @Nullable String signInRefusal) {}
+      @Nullable String signInRefusal,
+      @Nullable String signOutWarning) {}
 
   SessionCalls(
       ConsoleAccess access, boolean local, BooleanSupplier hasLab, BooleanSupplier allowsFaults) {
@@ -91,23 +93,38 @@ final class SessionCalls {
     if (secure == null) {
       return session(request);
     }
-    var response = describe(null, request).withCookie(secure.sessions().deleteCookie());
+    var caller = callerIfValid(request);
+    var obstacle = secure.sessions().signOut(request);
+    var warning =
+        obstacle == null
+            ? null
+            : "This browser is signed out, but a copy of its cookie would still work. "
+                + obstacle
+                + " If the cookie may have been copied, delete the access key or revoke the role's sessions.";
+    var response =
+        ConsoleResponse.ok(ConsoleJson.of(signedOut(request, warning)))
+            .withCookie(secure.sessions().deleteCookie());
+    return caller == null ? response : access.completed(SIGN_OUT, caller, request, response);
+  }
+
+  private @Nullable Principal callerIfValid(ApiRequest request) {
     try {
-      return access.completed(SIGN_OUT, access.caller(request), request, response);
+      return access.caller(request);
     } catch (AuthenticationException e) {
-      return response; // the cookie is deleted even if this router cannot verify it
+      return null;
     }
   }
 
   private ConsoleResponse describe(@Nullable Principal caller, ApiRequest request) {
-    return ConsoleResponse.ok(ConsoleJson.of(caller == null ? signedOut(request) : of(caller)));
+    return ConsoleResponse.ok(
+        ConsoleJson.of(caller == null ? signedOut(request, null) : of(caller)));
   }
 
-  private Session signedOut(ApiRequest request) {
+  private Session signedOut(ApiRequest request, @Nullable String warning) {
     var refusal = request.origin().tls() ? null : ConsoleSessions.TLS_REQUIRED;
     return new Session(
         true, false, null, "", "", List.of(), "", false, false, local, List.of(), List.of(),
-        refusal);
+        refusal, warning);
   }
 
   private Session of(Principal caller) {
@@ -130,6 +147,7 @@ final class SessionCalls {
         local,
         actions,
         NavigationActions.allowed(access.authorizer(), caller),
+        null,
         null);
   }
 }

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.PropertyFamily;
+import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.router.console.ConsoleServer.Response;
 import dev.stator.router.console.endpoint.ConsoleAction;
 import dev.stator.router.console.endpoint.ConsoleEndpoint;
@@ -19,6 +23,7 @@ import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.identity.IamFixture;
 import dev.stator.router.security.identity.IamFixture.Caller;
+import dev.stator.router.security.identity.entity.EntityKind;
 import dev.stator.router.security.origin.AllowedOrigins;
 import dev.stator.router.security.origin.OriginRules;
 import dev.stator.router.security.origin.TrustedProxies;
@@ -27,12 +32,15 @@ import dev.stator.runtime.security.MasterKey;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +60,7 @@ class SecureConsoleTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     iam = new IamFixture(directory);
+    iam.map = iam.map.withClusterVersion(ClusterVersion.LATEST);
     alice = iam.user("alice", allow("stator:ViewStatus", "*"), allow("dynamodb:ListTables", "*"));
     server = serve(iam.masterKey, LOOPBACK);
   }
@@ -144,6 +153,206 @@ class SecureConsoleTest {
         cookie.split("=", 2)[0] + "=; Max-Age=0" + attributes,
         signedOut.headers().get("set-cookie"));
     assertAudited("CONTROL console/sign-out user/alice {}");
+  }
+
+  @Test
+  void signOutEndsOnlyThatSessionAtEveryRouter() throws IOException {
+    var role = assumeRole(IamFixture.policy(allow("*", "*")));
+    for (var caller : List.of(alice, role)) {
+      var other = signIn(caller);
+      var cookie = signIn(caller);
+      call("sign-out", cookie).expect(200, "'signOutWarning':null");
+      try (var restarted = serve(MasterKey.load(iam.masterKey.file()), LOOPBACK)) {
+        restarted.call("status", "{}", HTTPS, cookie).expect(401, "Sign in again");
+        restarted.call("status", "{}", HTTPS, other).expect(200, "");
+      }
+      call("status", signIn(caller)).expect(200, "");
+    }
+  }
+
+  @Test
+  void signOutEndsTheSessionOfAnInactiveKey() {
+    var cookie = signIn(alice);
+    var key = "AccessKeyId=" + alice.keyId();
+    iam.ok("UpdateAccessKey", "UserName=alice", key, "Status=Inactive");
+    call("sign-out", cookie).expect(200, "'signOutWarning':null");
+    iam.ok("UpdateAccessKey", "UserName=alice", key, "Status=Active");
+    call("status", cookie).expect(401, "Sign in again");
+  }
+
+  @Test
+  void signInEndsTheSessionThatItReplaces() {
+    var cookie = signIn(alice);
+    server.call("sign-in", credentials(new Caller(alice.keyId(), "x", null)), HTTPS, cookie);
+    call("status", cookie).expect(200, "");
+    server.call("sign-in", credentials(iam.admin), HTTPS, cookie).expect(200, "user/admin");
+    call("status", cookie).expect(401, "Sign in again");
+  }
+
+  @Test
+  void aTabCannotActAsAUserThatItDoesNotShow() {
+    var cookie = signIn(iam.admin);
+    var shown = "X-Stator-User:" + ARN + "user/";
+    for (var name : List.of("status", "aws/dynamodb/ListTables", "aws/iam/ListUsers")) {
+      server.call(name, "{}", HTTPS, cookie, shown + "alice").expect(401, "another user");
+      server.call(name, "{}", HTTPS, cookie, shown + "admin").expect(200, "");
+    }
+  }
+
+  @Test
+  void manySignOutsTakeBoundedSpaceAndAffectNobodyElse() {
+    var admin = signIn(iam.admin);
+    var cookies = Stream.generate(() -> signIn(alice)).limit(30).toList();
+    cookies.forEach(cookie -> call("sign-out", cookie).expect(200, "'signOutWarning':null"));
+    cookies.forEach(cookie -> call("status", cookie).expect(401, "Sign in again"));
+    call("status", admin).expect(200, "");
+    iam.now = iam.now.minusSeconds(60); // another router's clock
+    call("status", signIn(alice)).expect(200, "");
+    long userBytes = signOutBytes();
+
+    var role = assumeRole(IamFixture.policy(allow("*", "*")));
+    var colleague = signIn(role);
+    iam.now = iam.now.plusSeconds(1);
+    for (int i = 0; i < 100; i++) {
+      call("status", colleague).expect(i <= 50 ? 200 : 401, "");
+      call("sign-out", signIn(role));
+    }
+    long worst =
+        userBytes * EntityKind.USER.countMax()
+            + (signOutBytes() - userBytes) * EntityKind.ROLE.countMax();
+    assertTrue(worst <= PropertyFamily.CONSOLE_SESSIONS.quotaBytes(), worst + " bytes");
+  }
+
+  @Test
+  void aSignOutIsStoredUntilItsSessionHasExpiredOrItsUserIsDeleted() {
+    var cookie = signIn(alice);
+    call("sign-out", cookie);
+    long one = signOutBytes();
+    iam.now = iam.now.plus(ConsoleSessions.LIFETIME).minusSeconds(1);
+    var bob = iam.user("bob");
+    call("sign-out", signIn(bob));
+    call("status", cookie).expect(401, "Sign in again");
+    assertEquals(2 * one, signOutBytes());
+
+    iam.ok("DeleteAccessKey", "UserName=bob", "AccessKeyId=" + bob.keyId());
+    iam.ok("DeleteUser", "UserName=bob");
+    iam.now = iam.now.plus(Duration.ofHours(2));
+    call("sign-out", signIn(iam.admin));
+    assertEquals(one, signOutBytes());
+  }
+
+  @Test
+  void concurrentSignOutsOfOneUserAreBothStored() {
+    var cookies = List.of(signIn(alice), signIn(alice));
+    iam.beforeNextWrite = () -> call("sign-out", cookies.getFirst());
+    call("sign-out", cookies.getLast());
+    cookies.forEach(cookie -> call("status", cookie).expect(401, "Sign in again"));
+  }
+
+  @Test
+  void aSignOutThatCannotBeStoredDeletesTheCookieAndSaysSo() {
+    iam.beforeNextWrite =
+        () -> {
+          throw new RequestException(ErrorCode.SERVICE_UNAVAILABLE, "No leader.");
+        };
+    var response = call("sign-out", signIn(alice)).expect(200, "a copy of its cookie");
+    assertTrue(response.headers().get("set-cookie").contains("Max-Age=0"));
+
+    iam.map = iam.map.withClusterVersion(5);
+    call("sign-out", signIn(alice)).expect(200, "stator upgrade finalize");
+    assertEquals(0, signOutBytes());
+  }
+
+  private long signOutBytes() {
+    return iam.map.propertySet().heapBytes(PropertyFamily.CONSOLE_SESSIONS);
+  }
+
+  @Test
+  void anInlinePolicyIsReplacedOnlyIfItsAuthorHasSeenIt() {
+    var admin = signIn(iam.admin);
+    var first = IamFixture.policy(allow("dynamodb:Scan", "*"));
+    var second = IamFixture.policy(allow("dynamodb:Query", "*"));
+    iam.ok("CreateGroup", "GroupName=alice");
+    iam.role("alice", IamFixture.trust(ARN + "root"));
+    for (var kind : List.of("User", "Group", "Role")) {
+      var put = "Put" + kind + "Policy";
+      var policy = "'" + kind + "Name':'alice','PolicyName':'limits'";
+      edit(admin, put, policy, "", first).expect(200, "");
+      edit(admin, put, policy.replace("limits", "LIMITS"), "", second)
+          .expect(409, "An inline policy has this name");
+      edit(admin, put, policy, second, second).expect(409, "ConcurrentModification");
+      edit(admin, put, policy, first, second).expect(200, "");
+
+      // The check and the write are atomic.
+      iam.beforeNextWrite =
+          () -> iam.ok("Delete" + kind + "Policy", kind + "Name=alice", "PolicyName=limits");
+      edit(admin, put, policy, second, first).expect(409, "ConcurrentModification");
+    }
+    var parameters =
+        new String[] {
+          "UserName=alice", "PolicyName=p", "PolicyDocument=" + first, "ExpectedDocument="
+        };
+    assertEquals("ValidationError", iam.code("PutUserPolicy", parameters), "only in the console");
+  }
+
+  @Test
+  void aTrustPolicyIsReplacedOnlyIfItsAuthorHasSeenIt() {
+    var admin = signIn(iam.admin);
+    iam.role("app", IamFixture.trust(ARN + "root"));
+    var first = IamFixture.policy(IamFixture.trust(ARN + "root"));
+    var second = IamFixture.policy(IamFixture.trust(ARN + "user/alice"));
+    edit(admin, "UpdateAssumeRolePolicy", "'RoleName':'app'", first, second).expect(200, "");
+    edit(admin, "UpdateAssumeRolePolicy", "'RoleName':'app'", first, first)
+        .expect(409, "ConcurrentModification");
+  }
+
+  @Test
+  void aFailedSaveOfAManagedPolicyDeletesNoVersion() {
+    var admin = signIn(iam.admin);
+    var arn = ARN + "policy/p";
+    var first = IamFixture.policy(allow("dynamodb:Scan", "*"));
+    var second = IamFixture.policy(allow("dynamodb:Query", "*"));
+    iam.ok("CreatePolicy", "PolicyName=p", "PolicyDocument=" + first);
+    for (int version = 2; version <= 5; version++) {
+      iam.ok(
+          "CreatePolicyVersion",
+          "PolicyArn=" + arn,
+          "PolicyDocument=" + first,
+          "SetAsDefault=true");
+    }
+    var save = "'PolicyArn':'" + arn + "','SetAsDefault':'true','DeleteVersionId':'v1'";
+    var large = IamFixture.policy("'Sid':'" + "x".repeat(6144) + "'," + allow("*", "*"));
+    iam.putPolicy("User", "alice", allow("iam:CreatePolicyVersion", "*"));
+
+    edit(admin, "CreatePolicyVersion", save, first, large).expect(409, "PolicySize");
+    edit(admin, "CreatePolicyVersion", save, second, second).expect(409, "ConcurrentModification");
+    edit(admin, "CreatePolicyVersion", save.replace("v1", "v5"), first, second)
+        .expect(409, "default version");
+    edit(signIn(alice), "CreatePolicyVersion", save, first, second)
+        .expect(403, "iam:DeletePolicyVersion");
+    Supplier<List<String>> versions =
+        () -> iam.ok("ListPolicyVersions", "PolicyArn=" + arn).all("VersionId");
+    assertEquals(List.of("v5", "v4", "v3", "v2", "v1"), versions.get());
+
+    edit(admin, "CreatePolicyVersion", save, first, second).expect(200, "'v6'");
+    assertEquals(List.of("v6", "v5", "v4", "v3", "v2"), versions.get());
+    assertEquals("v1", audit.getLast().details().get("deleteVersionId"));
+    var use = "{'PolicyArn':'" + arn + "','VersionId':'v2','ExpectedDocument':'%s'}";
+    var name = "aws/iam/SetDefaultPolicyVersion";
+    server.call(name, use.formatted(escaped(first)), HTTPS, admin).expect(409, "Concurrent");
+    server.call(name, use.formatted(escaped(second)), HTTPS, admin).expect(200, "");
+  }
+
+  private Response edit(
+      String cookie, String operation, String members, String expected, String document) {
+    var json =
+        "{%s,'ExpectedDocument':'%s','PolicyDocument':'%s'}"
+            .formatted(members, escaped(expected), escaped(document));
+    return server.call("aws/iam/" + operation, json, HTTPS, cookie);
+  }
+
+  private static String escaped(String json) {
+    return json.replace("\"", "\\\"");
   }
 
   @Test
@@ -310,7 +519,8 @@ class SecureConsoleTest {
     var cookie = signIn(alice);
     iam.map = iam.map.withProperties(ClusterProperties.EMPTY);
     call("session", cookie).expect(503, "cannot verify");
-    assertTrue(call("sign-out", cookie).expect(200, "").headers().containsKey("set-cookie"));
+    var response = call("sign-out", cookie).expect(200, "a copy of its cookie");
+    assertTrue(response.headers().containsKey("set-cookie"));
   }
 
   @Test

@@ -136,7 +136,8 @@ record MetadataDiff(Security security) {
       case BACKUP_SCHEDULES -> key.startsWith(BackupSchedule.PREFIX);
       case KEYS -> key.startsWith(EncryptionState.CUSTOMER_PREFIX);
       case SETTINGS -> key.startsWith(SavedMetadata.SETTINGS);
-      case SCALING_HISTORY,
+      case CONSOLE_SESSIONS,
+          SCALING_HISTORY,
           CAPACITY_PEAKS,
           DAX,
           GLOBAL_TABLES,

@@ -44,6 +44,13 @@ public enum PropertyFamily {
       "Delete unused users, groups, roles and managed policies.",
       key("iam/", ROUTER, "PropertyKeys").custom()),
 
+  /** Every user and role that an account can have fits, so a sign-out is never refused. */
+  CONSOLE_SESSIONS(
+      Content.STATE,
+      3,
+      "Old sign-outs are removed automatically.",
+      key("console-sign-outs/", ROUTER, "SignOuts")),
+
   AUTO_SCALING(
       Content.DOCUMENTS,
       8,

@@ -1,6 +1,7 @@
 package dev.stator.router.console.session;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
 import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.endpoint.ConsoleInput;
 import dev.stator.router.security.auth.AuthenticationException;
@@ -10,6 +11,9 @@ import dev.stator.router.security.identity.Credential;
 import dev.stator.router.security.identity.CredentialLookup;
 import dev.stator.router.security.identity.Identity;
 import dev.stator.router.security.identity.IdentityDirectory;
+import dev.stator.router.security.identity.SessionClaims;
+import dev.stator.router.security.identity.entity.Entity;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.runtime.security.MasterKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,8 +22,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs users in, and identifies them by their cookie. Nothing is stored. Every call looks up the
- * access key or role again, so revoking either ends the session. Thread-safe.
+ * Signs users in and out, and identifies them by their cookie. Only sign-outs are stored. Every
+ * call looks up the access key or role again, so revoking either ends the session. Thread-safe.
  */
 public final class ConsoleSessions {
   /** As in the AWS console. */
@@ -32,7 +36,11 @@ public final class ConsoleSessions {
   /** Browsers drop a larger cookie. */
   private static final int COOKIE_BYTES_MAX = 4096;
 
+  /** The user that the calling tab shows. Another tab can have replaced the cookie. */
+  private static final String SHOWN_USER_HEADER = "x-stator-user";
+
   private final IdentityDirectory identities;
+  private final SignOutStore signOuts;
   private final SessionCookie cookie;
   private final InstantSource clock;
 
@@ -44,12 +52,13 @@ public final class ConsoleSessions {
 
   public ConsoleSessions(IdentityDirectory identities, MasterKey masterKey, InstantSource clock) {
     this.identities = identities;
+    this.signOuts = new SignOutStore(identities.store(), clock);
     this.cookie = new SessionCookie(masterKey);
     this.clock = clock;
   }
 
   /**
-   * Checks an access key and its secret.
+   * Checks an access key and its secret, and ends the session that the new cookie replaces.
    *
    * @throws AuthenticationException if they are wrong, or were sent without TLS
    */
@@ -64,7 +73,14 @@ public final class ConsoleSessions {
     if (role != null && role.expiresAt().isBefore(endsAt)) {
       endsAt = role.expiresAt();
     }
-    var content = new SessionCookie.Content(sessionKeyId(accessKeyId), accessKeyId, endsAt, role);
+    var owner = owner(accessKeyId, role);
+    if (owner == null) {
+      throw wrongCredentials(Reason.UNKNOWN_KEY, accessKeyId);
+    }
+    var _ = signOut(request); // A sign-in must also work while the control plane is down.
+    var content =
+        new SessionCookie.Content(
+            signOuts.newId(owner), sessionKeyId(accessKeyId), accessKeyId, endsAt, role);
     var header = cookie.set(content, now);
     if (header.length() > COOKIE_BYTES_MAX) {
       throw ConsoleException.invalid(
@@ -116,10 +132,59 @@ public final class ConsoleSessions {
     if (!sessionKeyId(accessKeyId).equals(content.sessionKeyId()) || identity == null) {
       throw ended(Reason.UNKNOWN_KEY, ErrorCode.UNRECOGNIZED_CLIENT, accessKeyId);
     }
+    var owner = owner(accessKeyId, content.role());
+    if (owner == null || signOuts.contains(owner, content.id())) {
+      throw ended(Reason.EXPIRED_TOKEN, ErrorCode.EXPIRED_TOKEN, accessKeyId);
+    }
+    var shown = request.header(SHOWN_USER_HEADER);
+    if (shown != null && !shown.equals(identity.arn())) {
+      throw new AuthenticationException(
+          Reason.MALFORMED,
+          ErrorCode.UNRECOGNIZED_CLIENT,
+          "This browser is now signed in as another user. Reload the page.",
+          accessKeyId);
+    }
     return new User(accessKeyId, identity);
   }
 
-  /** Returns the Set-Cookie header that signs a browser out. */
+  /**
+   * Ends the session of a request's cookie at every router, also if its access key is inactive.
+   *
+   * @return why the session could not be ended, or null if it has ended or there is none
+   */
+  public @Nullable String signOut(SignedRequest request) {
+    var value = cookie.find(request.headerValues("cookie"));
+    var content = value == null ? null : cookie.open(value);
+    if (content == null || !clock.instant().isBefore(content.endsAt())) {
+      return null;
+    }
+    if (identities.sessionKeyId() == null) {
+      return "This router cannot read the cluster's identities.";
+    }
+    var owner = owner(content.accessKeyId(), content.role());
+    if (owner == null) {
+      return null;
+    }
+    if (!signOuts.isSupported()) {
+      return "The cluster stores sign-outs only after 'stator upgrade finalize'.";
+    }
+    try {
+      signOuts.add(owner, content.id());
+      return null;
+    } catch (ControlPlaneUnavailableException e) {
+      return "The control plane cannot be reached.";
+    } catch (RequestException e) {
+      return e.text();
+    }
+  }
+
+  /** Returns the role or user of a session, or null if the role or access key was deleted. */
+  private @Nullable Entity owner(String accessKeyId, @Nullable SessionClaims role) {
+    var image = identities.store().image();
+    return role == null ? image.findOwner(accessKeyId) : image.findById(role.roleId());
+  }
+
+  /** Returns the Set-Cookie header that deletes the cookie. */
   public String deleteCookie() {
     return cookie.delete();
   }

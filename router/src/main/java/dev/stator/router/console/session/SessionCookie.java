@@ -32,11 +32,16 @@ final class SessionCookie {
   /**
    * The content of the cookie. It has no secret access key and no session token.
    *
+   * @param id identifies the session among those of its user or role
    * @param sessionKeyId replacing the key of session tokens also ends console sessions
    * @param role the role session of temporary credentials; null for a user's access key
    */
   record Content(
-      String sessionKeyId, String accessKeyId, Instant endsAt, @Nullable SessionClaims role) {}
+      long id,
+      String sessionKeyId,
+      String accessKeyId,
+      Instant endsAt,
+      @Nullable SessionClaims role) {}
 
   SessionCookie(MasterKey masterKey) {
     this.masterKey = masterKey;
@@ -48,6 +53,7 @@ final class SessionCookie {
   String set(Content content, Instant now) {
     var role = content.role();
     var fields = role == null ? new Fields() : role.encode();
+    fields.put("id", content.id());
     fields.put("sessionKey", content.sessionKeyId()).put("key", content.accessKeyId());
     byte[] plain = fields.put("ends", content.endsAt()).encode().getBytes(StandardCharsets.UTF_8);
     // Compression lets the largest session policy fit into a cookie.
@@ -95,7 +101,11 @@ final class SessionCookie {
   private static Content decode(byte[] compressed) {
     byte[] plain = readAll(new InflaterInputStream(new ByteArrayInputStream(compressed)));
     var fields = Fields.decode(new String(plain, StandardCharsets.UTF_8));
+    var id = fields.find("id"); // Release 0.5.0 writes none.
     return new Content(
+        id != null
+            ? Long.parseLong(id)
+            : SignOutStore.idAt(fields.time("ends").minus(ConsoleSessions.LIFETIME)),
         fields.text("sessionKey"),
         fields.text("key"),
         fields.time("ends"),

@@ -36,6 +36,7 @@ public final class IamApi {
           "PolicyName",
           "PolicyArn",
           "VersionId",
+          "DeleteVersionId",
           "SetAsDefault",
           "Status",
           "RoleSessionName",

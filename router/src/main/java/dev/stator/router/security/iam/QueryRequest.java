@@ -1,6 +1,7 @@
 package dev.stator.router.security.iam;
 
 import dev.stator.router.security.iam.operation.Operation;
+import dev.stator.router.security.iam.operation.PolicyEdits;
 import dev.stator.router.security.iam.operation.StsOperations;
 import dev.stator.router.security.iam.query.Form;
 import dev.stator.router.security.iam.query.QueryService;
@@ -34,6 +35,13 @@ public final class QueryRequest {
             : null;
   }
 
+  private QueryRequest(QueryRequest request, Operation operation) {
+    this.form = request.form;
+    this.malformed = request.malformed;
+    this.service = request.service;
+    this.operation = operation;
+  }
+
   /** Decodes the parameters of a body or query string. Errors are reported when it runs. */
   public static QueryRequest parse(byte[] body) {
     if (body.length > BODY_BYTES_MAX) {
@@ -46,6 +54,11 @@ public final class QueryRequest {
     } catch (IamException e) {
       return new QueryRequest(Form.EMPTY, e);
     }
+  }
+
+  /** Returns this request as a call of the console, whose policy edits are conditional. */
+  public QueryRequest inConsole() {
+    return operation == null ? this : new QueryRequest(this, PolicyEdits.inConsole(operation));
   }
 
   /** Returns "iam" or "sts". */

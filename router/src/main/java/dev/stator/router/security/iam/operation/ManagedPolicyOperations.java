@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 final class ManagedPolicyOperations {
   private static final Parameter POLICY_PATH = Parameter.text("Path", 1, 512, "(/[\\w+=,.@-]+)*/");
   private static final Parameter DESCRIPTION = Parameter.text("Description", 0, 1000, ".*");
-  private static final Parameter VERSION_ID =
+  static final Parameter VERSION_ID =
       Parameter.text("VersionId", 2, 128, "v[1-9][0-9]*(\\.[A-Za-z0-9-]*)?").asRequired();
   private static final Parameter SCOPE = Parameter.oneOf("Scope", "All", "AWS", "Local");
   private static final Parameter ONLY_ATTACHED = Parameter.bool("OnlyAttached");
@@ -124,7 +124,11 @@ final class ManagedPolicyOperations {
   }
 
   private static void createVersion(IamCall call) {
-    var entity = call.getForChange(POLICY);
+    addVersion(call, call.getForChange(POLICY));
+  }
+
+  /** Stores the policy with the request's document as a new version. */
+  static void addVersion(IamCall call, Entity entity) {
     var old = entity.policy();
     var version = new Details.PolicyVersion(old.lastVersion() + 1, document(call), call.now());
     var versions = new ArrayList<>(old.versions());
@@ -138,7 +142,7 @@ final class ManagedPolicyOperations {
 
   private static void getVersion(IamCall call) {
     var entity = call.get(POLICY);
-    var version = version(call, entity);
+    var version = version(entity, call.form().text(VERSION_ID.name()));
     var out = call.out();
     out.element(
         "PolicyVersion",
@@ -157,34 +161,37 @@ final class ManagedPolicyOperations {
 
   private static void setDefault(IamCall call) {
     var entity = call.getForChange(POLICY);
-    change(call, entity, entity.policy().versions(), version(call, entity).number());
+    var version = version(entity, call.form().text(VERSION_ID.name()));
+    call.draft().put(changed(entity, entity.policy().versions(), version.number()));
   }
 
   private static void deleteVersion(IamCall call) {
-    var entity = call.getForChange(POLICY);
-    var version = version(call, entity);
+    call.draft().put(without(call.getForChange(POLICY), call.form().text(VERSION_ID.name())));
+  }
+
+  /** Returns the policy without one of its versions. */
+  static Entity without(Entity entity, String versionId) {
+    var version = version(entity, versionId);
     if (version.number() == entity.policy().defaultVersion()) {
       throw IamError.DELETE_CONFLICT.because("Cannot delete the default version of a policy.");
     }
     var versions = new ArrayList<>(entity.policy().versions());
     versions.remove(version);
-    change(call, entity, versions, entity.policy().defaultVersion());
+    return changed(entity, versions, entity.policy().defaultVersion());
   }
 
-  private static void change(
-      IamCall call, Entity entity, List<Details.PolicyVersion> versions, int defaultVersion) {
+  private static Entity changed(
+      Entity entity, List<Details.PolicyVersion> versions, int defaultVersion) {
     var old = entity.policy();
-    var policy =
-        new Details.ManagedPolicy(old.description(), versions, defaultVersion, old.lastVersion());
-    call.draft().put(entity.with(policy));
+    return entity.with(
+        new Details.ManagedPolicy(old.description(), versions, defaultVersion, old.lastVersion()));
   }
 
   private static PolicyDocument document(IamCall call) {
     return PolicyDocument.checked(call.form().text(POLICY_DOCUMENT.name()), PolicyKind.IDENTITY);
   }
 
-  private static Details.PolicyVersion version(IamCall call, Entity entity) {
-    var id = call.form().text(VERSION_ID.name());
+  private static Details.PolicyVersion version(Entity entity, String id) {
     for (var version : entity.policy().versions()) {
       if (version.id().equals(id)) {
         return version;

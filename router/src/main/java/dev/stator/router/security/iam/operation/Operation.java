@@ -57,6 +57,10 @@ public record Operation(
     return new Operation(service, name, access, handler, all);
   }
 
+  Operation handledBy(PermissionRule otherAccess, Consumer<IamCall> otherHandler) {
+    return new Operation(service, name, otherAccess, otherHandler, parameters);
+  }
+
   /** Returns the action's name in policies. */
   public String action() {
     return service.signingName() + ":" + name;

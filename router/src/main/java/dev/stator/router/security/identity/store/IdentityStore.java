@@ -32,6 +32,11 @@ public final class IdentityStore {
     this.current = new Current(ClusterProperties.EMPTY, IdentityImage.empty(account));
   }
 
+  /** Returns the cluster's properties, which include the identities. */
+  public PropertyStore properties() {
+    return properties;
+  }
+
   /**
    * Returns the image of the latest cluster map. It is rebuilt on the first call after a change.
    */
