@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changes, itemIdentity, merge } from './compare';
+import { changedNames, differences, itemIdentity } from './compare';
 import { parseItem } from './json/itemText';
 import { preview } from './preview';
 
@@ -10,22 +10,30 @@ test('order and the spelling of numbers are not changes', () => {
   const left = item('{"a": {"x": 1, "y": {"$numberSet": [1, 2]}}, "b": [1, 2]}');
   const right = item('{"b": [1.0, 2], "a": {"y": {"$numberSet": [2, 1e0]}, "x": 1}}');
   assert.equal(itemIdentity(left), itemIdentity(right));
-  assert.deepEqual(changes(item('{"b": [1, 2]}'), item('{"b": [2, 1], "constructor": 1}')), [
-    { name: 'b', before: { L: [{ N: '1' }, { N: '2' }] }, after: { L: [{ N: '2' }, { N: '1' }] } },
-    { name: 'constructor', before: undefined, after: { N: '1' } },
-  ]);
+  assert.deepEqual(
+    changedNames(item('{"a": 1, "b": [1, 2]}'), item('{"a": 1.0, "b": [2, 1], "constructor": 1}')),
+    ['b', 'constructor'],
+  );
 });
 
-test("a merge keeps the other writer's changes, and names the attributes that both changed", () => {
-  const merged = merge(
-    item('{"mine": 0, "theirs": 0, "both": 0, "same": 0, "removed": 0, "gone": 0}'),
-    item('{"mine": 1, "theirs": 0, "both": 1, "same": 3, "gone": 0}'),
-    item('{"mine": 0, "theirs": 2, "both": 2, "same": 3, "removed": 0, "__proto__": 2}'),
+test('a comparison shows the part that differs', () => {
+  const long = 'x'.repeat(200);
+  const version = (n: number, inserted: string) =>
+    item(`{"p": {"bio": "${long}", "a.b": [{"n": ${n}}]}, "s": "${long}${n}", "l": [1, ${inserted} 2, 3],
+      "set": {"$stringSet": ["${long}", "${n}"]}}`);
+  assert.deepEqual(
+    differences(version(1, ''), version(2, '9,')).map(({ path, before, after }) => [
+      path,
+      before && preview(before),
+      after && preview(after),
+    ]),
+    [
+      ['p["a.b"][0].n', '1', '2'],
+      ['s', '…xxxxxxxxxx1', '…xxxxxxxxxx2'],
+      ['l[1]', undefined, '9'],
+      ['set', '<<"1", "…">>', '<<"2", "…">>'],
+    ],
   );
-  assert.deepEqual(merged, {
-    item: item('{"mine": 1, "theirs": 2, "both": 1, "same": 3, "__proto__": 2}'),
-    overlaps: ['both'],
-  });
 });
 
 test('a preview is short', () => {

@@ -1,4 +1,5 @@
-import { attribute, type AttributeValue, type Item } from './attributeValue';
+import { attribute, type AttributeValue, type Item, typeOf } from './attributeValue';
+import { memberPath } from './json/expect';
 import { canonicalNumber } from './json/scalars';
 
 /** Returns a text that is the same for equal items, whatever their order and spelling of numbers. */
@@ -23,34 +24,80 @@ export function sameValue(left: AttributeValue | undefined, right: AttributeValu
   return JSON.stringify(canonical(left)) === JSON.stringify(canonical(right));
 }
 
-/** A top-level attribute that was added, removed or changed. */
-export interface AttributeChange {
-  name: string;
+/** Lists the top-level attributes in which two items differ. */
+export function changedNames(before: Item, after: Item): string[] {
+  return Object.keys({ ...before, ...after }).filter(
+    (name) => !sameValue(attribute(before, name), attribute(after, name)),
+  );
+}
+
+/** A part of an item that was added, removed or changed. Long values are reduced to the part that differs. */
+export interface Difference {
+  path: string;
   before: AttributeValue | undefined;
   after: AttributeValue | undefined;
 }
 
-/** Lists the top-level attributes in which two items differ. */
-export function changes(before: Item, after: Item): AttributeChange[] {
-  return [...new Set([...Object.keys(before), ...Object.keys(after)])]
-    .map((name) => ({ name, before: attribute(before, name), after: attribute(after, name) }))
-    .filter((change) => !sameValue(change.before, change.after));
+/** Lists the innermost parts in which two items differ. */
+export function differences(before: Item, after: Item, parent = ''): Difference[] {
+  return changedNames(before, after).flatMap((name) =>
+    valueDifferences(attribute(before, name), attribute(after, name), memberPath(parent, name)),
+  );
 }
 
-/**
- * Applies the user's changes to the current item, attribute by attribute.
- *
- * @returns the merged item, and the attributes that both sides changed differently. For those, it has
- *   the user's value.
- */
-export function merge(base: Item, mine: Item, current: Item): { item: Item; overlaps: string[] } {
-  const merged = new Map(Object.entries(current));
-  const overlaps = [];
-  for (const { name, before, after } of changes(base, mine)) {
-    const theirs = attribute(current, name);
-    if (!sameValue(before, theirs) && !sameValue(after, theirs)) overlaps.push(name);
-    if (after) merged.set(name, after);
-    else merged.delete(name);
-  }
-  return { item: Object.fromEntries(merged), overlaps };
+/** Like {@link differences}, for the values at a path. */
+export function valueDifferences(
+  before: AttributeValue | undefined,
+  after: AttributeValue | undefined,
+  path: string,
+): Difference[] {
+  if (sameValue(before, after)) return [];
+  if (!before || !after) return [{ path, before, after }];
+  if ('M' in before && 'M' in after) return differences(before.M, after.M, path);
+  if ('L' in before && 'L' in after) return listDifferences(before.L, after.L, path);
+  return [{ path, before: differingPart(before, after), after: differingPart(after, before) }];
+}
+
+/** Leaves out the common end, so that one inserted or removed element is one difference. */
+function listDifferences(before: AttributeValue[], after: AttributeValue[], path: string): Difference[] {
+  let common = 0;
+  const shorter = Math.min(before.length, after.length);
+  while (common < shorter && sameValue(before.at(-1 - common), after.at(-1 - common))) common++;
+  const [left, right] = [before.slice(0, before.length - common), after.slice(0, after.length - common)];
+  return (left.length > right.length ? left : right).flatMap((_, index) =>
+    valueDifferences(left[index], right[index], `${path}[${index}]`),
+  );
+}
+
+/** A preview may show no more than this of a value. */
+const VISIBLE_CHARS = 30;
+const CONTEXT_CHARS = 10;
+
+function differingPart(value: AttributeValue, other: AttributeValue): AttributeValue {
+  if ('S' in value && 'S' in other) return { S: fromDifference(value.S, other.S) };
+  if ('B' in value && 'B' in other) return { B: fromDifference(value.B, other.B) };
+  const [own, others] = [setElements(value), setElements(other)];
+  if (!own || !others || typeOf(value) !== typeOf(other)) return value;
+  const only = [...own].filter(([identity]) => !others.has(identity)).map(([, element]) => element);
+  return withElements(value, only.length < own.size ? [...only, '…'] : only);
+}
+
+function fromDifference(text: string, other: string): string {
+  let common = 0;
+  while (common < text.length && text[common] === other[common]) common++;
+  return common < VISIBLE_CHARS
+    ? text
+    : `…${text.slice(common - CONTEXT_CHARS).replace(/^[\udc00-\udfff]/, '')}`;
+}
+
+/** Returns a set's elements by a text that is the same for equal ones, or undefined for another type. */
+export function setElements(value: AttributeValue): Map<string, string> | undefined {
+  if ('NS' in value) return new Map(value.NS.map((element) => [canonicalNumber(element), element]));
+  const elements = 'SS' in value ? value.SS : 'BS' in value ? value.BS : undefined;
+  return elements && new Map(elements.map((element) => [element, element]));
+}
+
+/** Returns a set of the same type with other elements. */
+export function withElements(set: AttributeValue, elements: string[]): AttributeValue {
+  return 'NS' in set ? { NS: elements } : 'SS' in set ? { SS: elements } : { BS: elements };
 }

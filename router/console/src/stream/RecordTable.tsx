@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { changes } from '../items/compare';
+import { changedNames } from '../items/compare';
 import { previewKey, truncate } from '../items/preview';
 import { Badge, Button, type Column, DataTable } from '../ui';
 import { formatBytes, formatDateTime } from '../ui/format';
@@ -11,19 +11,13 @@ import type { StreamRecord } from './types';
 const TONES = { INSERT: 'success', MODIFY: 'info', REMOVE: 'danger' } as const;
 
 /** The table renders on every poll, and comparing large images is slow. */
-const changedNames = new WeakMap<StreamRecord, string>();
+const descriptions = new WeakMap<StreamRecord, string>();
 
 function describeChanges(record: StreamRecord): string {
   const { OldImage, NewImage } = record.dynamodb;
   if (!OldImage || !NewImage) return '';
-  const text =
-    changedNames.get(record) ??
-    truncate(
-      changes(OldImage, NewImage)
-        .map((change) => change.name)
-        .join(', '),
-    );
-  changedNames.set(record, text);
+  const text = descriptions.get(record) ?? truncate(changedNames(OldImage, NewImage).join(', '));
+  descriptions.set(record, text);
   return text;
 }
 

@@ -23,19 +23,19 @@ export interface DownloadSource {
 
 const FORMATS = [
   {
-    value: 'plain',
-    label: 'JSON lines',
-    hint: 'One item on each line, in plain JSON. Numbers keep all digits.',
-  },
-  {
     value: 'dynamodb',
     label: 'DynamoDB JSON lines',
-    hint: 'Every value has its type, as in an export to S3.',
+    hint: 'Every value has its type, so "stator import" restores the same items.',
   },
   {
     value: 'csv',
     label: 'CSV',
-    hint: 'For spreadsheets. An apostrophe precedes what they would change: formulas, text such as 007, and numbers with more than 15 digits.',
+    hint: 'For spreadsheets. An apostrophe precedes what they would change: formulas, text such as 007, and numbers with more than 15 digits. Imports to the same items.',
+  },
+  {
+    value: 'plain',
+    label: 'Plain JSON lines',
+    hint: 'For other programs. It does not keep all types: an import turns sets and binary values into maps.',
   },
 ] as const;
 
@@ -50,7 +50,7 @@ export function DownloadButton({ source }: { source: DownloadSource | undefined 
 
 function DownloadDialog({ source, onClose }: { source: DownloadSource; onClose: () => void }): JSX.Element {
   const { name, items, page, readAll } = source;
-  const [format, setFormat] = useState<FileFormat>('plain');
+  const [format, setFormat] = useState<FileFormat>('dynamodb');
   const [scope, setScope] = useState<'page' | 'all'>('page');
   const finish = async (file: ItemFile, suffix: string) => {
     const fileName = `${name}${suffix}.${file.format === 'csv' ? 'csv' : 'jsonl'}`;

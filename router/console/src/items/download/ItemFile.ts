@@ -36,7 +36,9 @@ export class ItemFile {
     const page = new Blob([this.encode(items)]);
     const columns = this.format === 'csv' ? withColumnsOf(items, this.columns) : this.columns;
     if (columns.size > COLUMNS_MAX) {
-      throw new FileFullError(`CSV is limited to ${formatNumber(COLUMNS_MAX)} columns. Use JSON lines.`);
+      throw new FileFullError(
+        `CSV is limited to ${formatNumber(COLUMNS_MAX)} columns. Use DynamoDB JSON lines.`,
+      );
     }
     // In CSV, every row has a delimiter for every column.
     if (this.bytes + page.size + (this.items + items.length) * columns.size > this.bytesMax) {

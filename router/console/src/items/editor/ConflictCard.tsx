@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
-import { Button, Card } from '../../ui';
-import { ChangeTable } from '../ChangeTable';
+import { Alert, Button, Card } from '../../ui';
+import { ChangeTable, DifferenceTable } from '../ChangeTable';
+import type { Difference } from '../compare';
 import { ItemJson } from '../ItemJson';
 import type { ItemFormat } from '../json/itemText';
 import type { Conflict } from './useItemEditor';
@@ -35,5 +36,21 @@ export function ConflictCard({ conflict, format, onMerge, onOverwrite }: Conflic
       <ChangeTable before={base} after={current} headers={['When you opened it', 'Now']} />
       <ItemJson label="Current item" item={current} format={format} />
     </Card>
+  );
+}
+
+/** Says whether a merge kept all changes, and otherwise shows those that saving would overwrite. */
+export function MergeResult({ conflicts }: { conflicts: Difference[] }): JSX.Element {
+  if (conflicts.length === 0) {
+    return <Alert title="Changes merged">The text now has both sets of changes. Review it, then save.</Alert>;
+  }
+  return (
+    <>
+      <Alert tone="warning" title="Some changes conflict">
+        You both changed these values. The text has yours, so saving overwrites theirs. All other changes are
+        merged.
+      </Alert>
+      <DifferenceTable label="Conflicts" rows={conflicts} headers={['Their value', 'Your value']} />
+    </>
   );
 }

@@ -8,7 +8,7 @@ import { type Item, TYPE_NAMES } from '../attributeValue';
 import { FormatSwitch } from '../ItemJson';
 import { type ApiRequest, saveRequest } from '../itemRequests';
 import { primaryKey } from '../keySchema';
-import { ConflictCard } from './ConflictCard';
+import { ConflictCard, MergeResult } from './ConflictCard';
 import { type Draft, readDraft } from './draft';
 import type { EditorTarget } from './editorTarget';
 import { useItemEditor } from './useItemEditor';
@@ -51,7 +51,7 @@ export function ItemEditor({ table, action, initial, backHref }: ItemEditorProps
           </p>
         )}
         <ErrorMessage error={editor.error} />
-        {editor.notice && <Alert title="Changes merged">{editor.notice}</Alert>}
+        {editor.mergeConflicts && <MergeResult conflicts={editor.mergeConflicts} />}
         {conflict && (
           <Alert tone="danger" title="Not saved">
             The item was {conflict.current ? 'changed' : 'deleted'} after you opened it. Your text is kept.

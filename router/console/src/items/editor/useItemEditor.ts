@@ -6,14 +6,15 @@ import { useLeaveGuard } from '../../app/useLeaveGuard';
 import type { TableDescription } from '../../tables/types';
 import { confirm, toast } from '../../ui';
 import type { Item } from '../attributeValue';
-import { itemIdentity, merge } from '../compare';
+import { type Difference, itemIdentity } from '../compare';
 import { preferredFormat } from '../ItemJson';
 import { changesKey, createItem, getItem, replaceItem } from '../itemRequests';
 import type { ItemFormat } from '../json/itemText';
-import { InputError, quote } from '../json/json';
+import { InputError } from '../json/json';
 import { keyOf, primaryKey } from '../keySchema';
 import { previewKey } from '../preview';
 import { type Draft, draftOf, readDraft, switchFormat } from './draft';
+import { merge } from './merge';
 
 /** A save that was refused because the item is no longer as it was read. */
 export interface Conflict {
@@ -28,8 +29,8 @@ export interface ItemEditorState {
   /** The stored item that a save replaces. Undefined if a save creates an item. */
   base: Item | undefined;
   conflict: Conflict | undefined;
-  /** The result of a merge, until the next command. */
-  notice: string | undefined;
+  /** After a merge, where the text has the user's value in place of the other writer's. */
+  mergeConflicts: Difference[] | undefined;
   error: Error | undefined;
   pending: boolean;
   setText: (text: string) => void;
@@ -55,12 +56,11 @@ export function useItemEditor(
   const [draft, setDraft] = useState(() => draftOf(initial, preferredFormat.get(), keys));
   const [base, setBase] = useState(isNew ? undefined : initial);
   const [conflict, setConflict] = useState<Conflict>();
-  const [notice, setNotice] = useState<string>();
+  const [mergeConflicts, setMergeConflicts] = useState<Difference[]>();
   const unchanged = useMemo(() => draftOf(initial, draft.format, keys), [initial, draft.format, keys]);
   useLeaveGuard(draft.text !== unchanged.text);
   const isMounted = useIsMounted();
   const action = useAction(async (command: () => Promise<void> | void) => {
-    setNotice(undefined);
     try {
       await command();
     } catch (error) {
@@ -84,6 +84,7 @@ export function useItemEditor(
       // They are equal if an earlier save was applied but its response was lost.
       if (!current || itemIdentity(current) !== itemIdentity(item)) {
         if (!isMounted()) throw new Error('It was changed or deleted after you opened it.');
+        setMergeConflicts(undefined);
         setConflict({ base, current });
         return;
       }
@@ -94,13 +95,11 @@ export function useItemEditor(
 
   const mergeChanges = () => {
     if (!conflict?.current) return;
-    const { item, overlaps } = merge(conflict.base, readDraft(draft, keys), conflict.current);
+    const { item, conflicts } = merge(conflict.base, readDraft(draft, keys), conflict.current);
     setDraft(draftOf(item, draft.format, keys));
     setBase(conflict.current);
     setConflict(undefined);
-    const both =
-      overlaps.length > 0 ? ` Your value replaced theirs in ${overlaps.map(quote).join(', ')}.` : '';
-    setNotice(`The text now has both sets of changes.${both} Review it, then save.`);
+    setMergeConflicts(conflicts);
   };
 
   const overwrite = async () => {
@@ -111,7 +110,7 @@ export function useItemEditor(
     draft,
     base,
     conflict,
-    notice,
+    mergeConflicts,
     error: action.error,
     pending: action.pending,
     setText: (text) => setDraft((previous) => ({ ...previous, text })),

@@ -70,7 +70,7 @@ class RestrictedUserConsoleTest {
     review(console, "download");
     var loaded = download(console, "Download", table + "-page-1.jsonl");
     assertEquals(10, loaded.size());
-    assertTrue(loaded.getFirst().contains("\"n\":" + NUMBER), loaded.getFirst());
+    assertTrue(loaded.getFirst().contains("\"n\":{\"N\":\"" + NUMBER), loaded.getFirst());
     console.button("Download").click();
     console.field("All pages").check();
     console.field("CSV").check();
@@ -127,7 +127,6 @@ class RestrictedUserConsoleTest {
     console.button("Run").click();
     console.button("Download").click();
     console.field("All pages").check();
-    console.field("DynamoDB JSON lines").check();
     var page = console.page();
     page.route("**/ExecuteStatement", RestrictedUserConsoleTest::throttleLaterPages);
     press(console, "Download");

@@ -108,6 +108,36 @@ class ItemsConsoleTest {
   }
 
   @Test
+  void aMergeKeepsNestedChangesOfBothSidesAndShowsAConflict() {
+    var bio = "x".repeat(200);
+    put(profile(bio + "0", "Rome", "1"));
+    open("");
+    console.link("Edit pk = \"a\", sk = 1").click();
+    var json =
+        "{\"pk\": \"a\", \"sk\": 1, \"p\": {\"bio\": \"%s\", \"city\": \"%s\", \"phone\": \"1\"}}";
+    editor().fill(json.formatted(bio, "\\ud800"));
+    console.button("Save item").click();
+    assertThat(text("half of a surrogate pair")).isVisible();
+
+    editor().fill(json.formatted(bio + "mine", "Oslo"));
+    put(profile(bio + "theirs", "Rome", "2"));
+    console.button("Save item").click();
+    assertThat(console.row("p.phone")).hasText("p.phone12");
+    console.button("Merge into my text").click();
+    assertThat(text("Some changes conflict")).isVisible();
+    assertThat(console.row("p.")).hasText("p.bio…xxxxxxxxxxtheirs…xxxxxxxxxxmine");
+    console.screenshot("items-merge-conflict");
+    console.button("Save item").click();
+    assertThat(console.link("Edit pk = \"a\", sk = 1")).isVisible();
+    assertEquals(List.of(profile(bio + "mine", "Oslo", "2")), items());
+  }
+
+  private static Map<String, AttributeValue> profile(String bio, String city, String phone) {
+    return item(
+        "a", 1, "p", fromM(Map.of("bio", fromS(bio), "city", fromS(city), "phone", fromS(phone))));
+  }
+
+  @Test
   void aFilteredQueryPagesBothWaysAndItsUrlRestoresIt() {
     IntStream.range(0, 40)
         .forEach(i -> put(item("a", i, "state", fromS(i < 14 ? "open" : "closed " + MARKUP))));
