@@ -5,8 +5,17 @@ import { DialogButton } from '../tables/change/DialogButton';
 import { Alert, Badge, Card, CodeBlock, Dialog, QueryView } from '../ui';
 import type { Column } from '../ui';
 import { CREATED, EntityLink, ListCard, StepButton } from './controls';
-import { documentText, type Entity, type Holder, iam, iamStep, isBuiltIn, type PolicyVersion } from './iam';
-import { PolicyDialog } from './PolicyDialog';
+import { EditPolicyDialog } from './EditPolicyDialog';
+import {
+  documentText,
+  type Entity,
+  type Holder,
+  iam,
+  iamStep,
+  isBuiltIn,
+  type PolicyVersion,
+  storedText,
+} from './iam';
 import { deleteVersionStep, listHolders, listVersions } from './relations';
 
 const VERSIONS_MAX = 5;
@@ -51,7 +60,8 @@ export function ManagedPolicyCards({ policy, reload }: { policy: Entity; reload:
       {(close) => (
         <EditDialog
           policy={policy}
-          text={document.data ?? ''}
+          encoded={document.data ?? ''}
+          onConflict={versions.reload}
           versions={versions.data ?? []}
           onClose={close}
         />
@@ -60,7 +70,11 @@ export function ManagedPolicyCards({ policy, reload }: { policy: Entity; reload:
   );
   const versionActions = (version: PolicyVersion) => {
     const { VersionId } = version;
-    const use = iamStep(`Use version ${VersionId}`, 'SetDefaultPolicyVersion', { PolicyArn, VersionId });
+    const use = iamStep(`Use version ${VersionId}`, 'SetDefaultPolicyVersion', {
+      PolicyArn,
+      VersionId,
+      ExpectedDocument: storedText(document.data ?? ''),
+    });
     return (
       version.IsDefaultVersion === 'false' && (
         <>
@@ -93,7 +107,9 @@ export function ManagedPolicyCards({ policy, reload }: { policy: Entity; reload:
   return (
     <>
       <Card title="Policy" actions={edit}>
-        <QueryView query={document}>{(text) => <CodeBlock label="Current policy" text={text} />}</QueryView>
+        <QueryView query={document}>
+          {(text) => <CodeBlock label="Current policy" text={documentText(text)} />}
+        </QueryView>
       </Card>
       {editable && (
         <ListCard
@@ -114,18 +130,17 @@ export function ManagedPolicyCards({ policy, reload }: { policy: Entity; reload:
   );
 }
 
-function useDocument(PolicyArn: string, VersionId: string): Query<string> {
-  return useQuery(
-    async (signal) => {
-      const reply = await iam<{ PolicyVersion: { Document: string } }>(
-        'GetPolicyVersion',
-        { PolicyArn, VersionId },
-        signal,
-      );
-      return documentText(reply.PolicyVersion.Document);
-    },
-    [PolicyArn, VersionId],
-  );
+async function readDocument(
+  PolicyArn: string,
+  VersionId: string | undefined,
+  signal?: AbortSignal,
+): Promise<string> {
+  type Reply = { PolicyVersion: { Document: string } };
+  return (await iam<Reply>('GetPolicyVersion', { PolicyArn, VersionId }, signal)).PolicyVersion.Document;
+}
+
+function useDocument(arn: string, version: string): Query<string> {
+  return useQuery((signal) => readDocument(arn, version, signal), [arn, version]);
 }
 
 function VersionDialog({
@@ -140,38 +155,42 @@ function VersionDialog({
   const query = useDocument(arn, version);
   return (
     <Dialog wide title={`Version ${version}`} onClose={onClose}>
-      <QueryView query={query}>{(text) => <CodeBlock label={`Version ${version}`} text={text} />}</QueryView>
+      <QueryView query={query}>
+        {(text) => <CodeBlock label={`Version ${version}`} text={documentText(text)} />}
+      </QueryView>
     </Dialog>
   );
 }
 
 interface EditProps {
   policy: Entity;
-  text: string;
+  encoded: string;
+  /** Reloads `versions`. */
+  onConflict: () => void;
   versions: PolicyVersion[];
   onClose: () => void;
 }
 
-function EditDialog({ policy, text, versions, onClose }: EditProps): JSX.Element {
+function EditDialog({ policy, encoded, versions, onConflict, onClose }: EditProps): JSX.Element {
   const PolicyArn = policy.Arn;
   const oldest =
     versions.length >= VERSIONS_MAX
       ? versions.findLast((each) => each.IsDefaultVersion === 'false')
       : undefined;
-  const steps = (PolicyDocument: string) => [
-    ...(oldest ? [deleteVersionStep(PolicyArn, oldest)] : []),
-    iamStep('Save the new version', 'CreatePolicyVersion', {
-      PolicyArn,
-      PolicyDocument,
-      SetAsDefault: 'true',
-    }),
-  ];
+  const request = { PolicyArn, SetAsDefault: 'true', DeleteVersionId: oldest?.VersionId };
+  const step = iamStep('Save the new version', 'CreatePolicyVersion', request);
+  const read = async () => {
+    onConflict();
+    const { Policy } = await iam<{ Policy: Entity }>('GetPolicy', { PolicyArn });
+    return readDocument(PolicyArn, Policy.DefaultVersionId);
+  };
   return (
-    <PolicyDialog
+    <EditPolicyDialog
       title={`Edit policy ${policy.PolicyName ?? ''}`}
-      initial={text}
+      encoded={encoded}
+      read={read}
       success="The new version is in effect."
-      steps={steps}
+      step={step}
       onClose={onClose}
     >
       <p class="muted">
@@ -182,6 +201,6 @@ function EditDialog({ policy, text, versions, onClose }: EditProps): JSX.Element
           A policy can have {VERSIONS_MAX} versions, so saving deletes version {oldest.VersionId}.
         </Alert>
       )}
-    </PolicyDialog>
+    </EditPolicyDialog>
   );
 }

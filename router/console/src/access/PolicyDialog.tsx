@@ -17,6 +17,8 @@ interface PolicyDialogProps {
   trust?: boolean;
   success: string;
   steps: (document: string) => Step[];
+  submitLabel?: string;
+  onFailed?: (error: unknown) => Promise<void>;
   onClose: () => void;
   /** Replaces `onClose` after success. */
   onDone?: () => void;

@@ -1,12 +1,15 @@
 // The cards for the policies and memberships of a user, group or role.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { isApiError } from '../api/client';
 import { useQuery } from '../api/useQuery';
 import { useSession } from '../app/session';
 import { ChangeDialog } from '../tables/change/ChangeDialog';
 import { DialogButton } from '../tables/change/DialogButton';
+import type { Step } from '../tables/change/step';
 import { Card, CodeBlock, Dialog, QueryView, Select, TextField } from '../ui';
 import { EntityLink, IamNameField, ListCard, StepButton, useSuggestions } from './controls';
+import { EditPolicyDialog } from './EditPolicyDialog';
 import {
   documentText,
   type Entity,
@@ -114,7 +117,7 @@ export function InlineCard({ holder }: HolderProps): JSX.Element {
       columns={[{ id: 'name', header: 'Name', cell: (name) => <span class="tables-text">{name}</span> }]}
       rowActions={(name) => (
         <>
-          <DialogButton small label="Edit" subject={name}>
+          <DialogButton small label="Edit" subject={name} onClosed={query.reload}>
             {(close) => <EditInlineDialog holder={holder} policy={name} onClose={close} />}
           </DialogButton>
           <StepButton
@@ -137,23 +140,20 @@ export function InlineCard({ holder }: HolderProps): JSX.Element {
   );
 }
 
-function putInline({ kind, name }: Holder, PolicyName: string) {
-  return (PolicyDocument: string) => [
-    iamStep('Save the policy', `Put${kind}Policy`, { ...naming(kind, name), PolicyName, PolicyDocument }),
-  ];
+function putInline({ kind, name }: Holder, PolicyName: string, more: Record<string, string> = {}): Step {
+  return iamStep('Save the policy', `Put${kind}Policy`, { ...naming(kind, name), PolicyName, ...more });
 }
 
 function AddInlineDialog({ holder, taken, onClose }: DialogProps & { taken: string[] }): JSX.Element {
   const { account, region } = useSession();
   const [name, setName] = useState('');
-  // The API would replace the other policy.
   const exists = taken.some((other) => other.toLowerCase() === name.toLowerCase());
   return (
     <PolicyDialog
       title={`Add a policy to ${holder.name}`}
       initial={policyTemplate(account, region)}
       success={`Saved the policy ${name}.`}
-      steps={putInline(holder, name)}
+      steps={(PolicyDocument) => [putInline(holder, name, { PolicyDocument, ExpectedDocument: '' })]}
       onClose={onClose}
     >
       <IamNameField
@@ -168,25 +168,27 @@ function AddInlineDialog({ holder, taken, onClose }: DialogProps & { taken: stri
 
 function EditInlineDialog({ holder, policy, onClose }: DialogProps & { policy: string }): JSX.Element {
   const title = `Edit policy ${policy}`;
-  const query = useQuery(
-    async (signal) => {
-      const request = { ...naming(holder.kind, holder.name), PolicyName: policy };
-      return documentText(
-        (await iam<{ PolicyDocument: string }>(`Get${holder.kind}Policy`, request, signal)).PolicyDocument,
-      );
-    },
-    [holder.kind, holder.name, policy],
-  );
+  const read = async (signal?: AbortSignal) => {
+    const request = { ...naming(holder.kind, holder.name), PolicyName: policy };
+    return (await iam<{ PolicyDocument: string }>(`Get${holder.kind}Policy`, request, signal)).PolicyDocument;
+  };
+  const readIfPresent = () =>
+    read().catch((error: unknown) => {
+      if (isApiError(error, 'NoSuchEntity')) return undefined;
+      throw error;
+    });
+  const query = useQuery(read, [holder.kind, holder.name, policy]);
   return query.data === undefined ? (
     <Dialog wide title={title} onClose={onClose}>
       <QueryView query={query}>{() => null}</QueryView>
     </Dialog>
   ) : (
-    <PolicyDialog
+    <EditPolicyDialog
       title={title}
-      initial={query.data}
+      encoded={query.data}
+      read={readIfPresent}
       success={`Saved the policy ${policy}.`}
-      steps={putInline(holder, policy)}
+      step={putInline(holder, policy)}
       onClose={onClose}
     />
   );
@@ -250,19 +252,19 @@ function AddMembershipDialog({
 
 /** A role's trust policy. */
 export function TrustCard({ role, reload }: { role: Entity; reload: () => void }): JSX.Element {
-  const text = documentText(role.AssumeRolePolicyDocument ?? '{}');
-  const steps = (PolicyDocument: string) => [
-    iamStep('Save the policy', 'UpdateAssumeRolePolicy', { RoleName: role.RoleName, PolicyDocument }),
-  ];
+  const { RoleName, AssumeRolePolicyDocument: encoded = '{}' } = role;
+  const read = async () =>
+    (await iam<{ Role: Entity }>('GetRole', { RoleName })).Role.AssumeRolePolicyDocument;
   const edit = (
     <DialogButton small label="Edit" subject="trust policy" onClosed={reload}>
       {(close) => (
-        <PolicyDialog
+        <EditPolicyDialog
           trust
           title="Edit trust policy"
-          initial={text}
+          encoded={encoded}
+          read={read}
           success="Saved the trust policy."
-          steps={steps}
+          step={iamStep('Save the policy', 'UpdateAssumeRolePolicy', { RoleName })}
           onClose={close}
         />
       )}
@@ -270,7 +272,7 @@ export function TrustCard({ role, reload }: { role: Entity; reload: () => void }
   );
   return (
     <Card title="Trust policy" description="Who may assume the role." actions={edit}>
-      <CodeBlock label="Current trust policy" text={text} />
+      <CodeBlock label="Current trust policy" text={documentText(encoded)} />
     </Card>
   );
 }

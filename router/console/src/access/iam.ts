@@ -109,7 +109,12 @@ export function isBuiltIn(policyArn: string): boolean {
   return policyArn.startsWith('arn:aws:iam::aws:');
 }
 
+/** Returns a policy as the router stores it, which is the form that `ExpectedDocument` needs. */
+export function storedText(encoded: string): string {
+  return decodeURIComponent(encoded);
+}
+
 /** Indents a policy, which IAM returns percent-encoded and without whitespace. */
 export function documentText(encoded: string): string {
-  return printJson(parseJson(decodeURIComponent(encoded)));
+  return printJson(parseJson(storedText(encoded)));
 }

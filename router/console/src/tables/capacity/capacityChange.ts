@@ -1,11 +1,33 @@
 // The requests that change the capacity of a table or global index that exists.
-import { billingMode } from '../describe';
+import type { Settings } from '../change/unchanged';
+import { BILLING_MODE_NAMES, billingMode } from '../describe';
 import { updateTableStep } from '../change/step';
 import type { Step } from '../change/step';
 import type { BillingMode, GlobalIndexDescription, TableDescription } from '../types';
-import { capacityScalingSteps, changedThroughput } from './capacityDraft';
+import { capacityDraftOf, capacityScalingSteps, changedThroughput } from './capacityDraft';
 import type { CapacityDraft } from './capacityDraft';
-import type { ScalingTarget } from './scaling';
+import { ACCESSES, findTarget, type ScalingTarget } from './scaling';
+
+/** Describes what the capacity forms can overwrite. Units that auto scaling sets are not a user's change. */
+export function capacitySettings(table: TableDescription, targets: readonly ScalingTarget[]): Settings {
+  const mode = billingMode(table);
+  const entries = [undefined, ...(table.GlobalSecondaryIndexes ?? [])].flatMap((index) => {
+    const resource = { table: table.TableName, index: index?.IndexName };
+    const draft = capacityDraftOf(index ?? table, (access) => findTarget(targets, resource, access));
+    return ACCESSES.map((access) => {
+      const { limit, units, scaling, min, max, targetPercent } = draft[access];
+      const provisioned = scaling ? `auto scaling ${min}–${max} with target ${targetPercent}%` : units;
+      const onDemand = limit === '' ? 'unlimited' : `at most ${limit}`;
+      const label = `${access} capacity${index ? ` of ${index.IndexName}` : ''}`;
+      return [label, mode === 'PROVISIONED' ? provisioned : onDemand] as const;
+    });
+  });
+  return {
+    'Table ID': table.TableId,
+    'The capacity mode': BILLING_MODE_NAMES[mode],
+    ...Object.fromEntries(entries),
+  };
+}
 
 /** Changes a table's capacity. After a change of mode, its global indexes get the same settings. */
 export function tableCapacitySteps(

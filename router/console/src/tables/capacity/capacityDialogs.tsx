@@ -1,24 +1,32 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { Alert } from '../../ui';
+import { describeTable } from '../api';
 import { ChangeDialog } from '../change/ChangeDialog';
+import { type Seen, useSeen } from '../change/useSeen';
 import { billingMode } from '../describe';
 import type { BillingMode, GlobalIndexDescription, TableDescription } from '../types';
-import { indexCapacitySteps, tableCapacitySteps } from './capacityChange';
+import { capacitySettings, indexCapacitySteps, tableCapacitySteps } from './capacityChange';
 import { capacityDraftOf, rebaseDraft } from './capacityDraft';
 import type { CapacityDraft } from './capacityDraft';
 import { CapacityFields, ModeField } from './CapacityFields';
 import { findTarget } from './scaling';
 import type { ScalingTarget } from './scaling';
+import { readScalingTargets } from './scalingApi';
 
-interface DialogProps {
+interface Capacity {
   table: TableDescription;
   targets: readonly ScalingTarget[];
+}
+
+interface DialogProps extends Capacity {
   onClose: () => void;
 }
 
 /** Changes a table's capacity mode, units and auto scaling. */
-export function TableCapacityDialog({ table, targets, onClose }: DialogProps): JSX.Element {
+export function TableCapacityDialog({ onClose, ...initial }: DialogProps): JSX.Element {
+  const seen = useSeenCapacity(initial);
+  const { table, targets } = seen.value;
   const [chosenMode, setMode] = useState<BillingMode>();
   const mode = chosenMode ?? billingMode(table);
   const [draft, setDraft] = useCapacityDraft(
@@ -30,7 +38,10 @@ export function TableCapacityDialog({ table, targets, onClose }: DialogProps): J
       wide
       title="Edit capacity"
       success="Saved the capacity."
-      steps={() => tableCapacitySteps(table, targets, mode, draft)}
+      steps={async () => {
+        const current = await seen.verify();
+        return tableCapacitySteps(current.table, current.targets, mode, draft);
+      }}
       onClose={onClose}
     >
       <ModeField value={mode} onChange={setMode} />
@@ -47,7 +58,11 @@ export function TableCapacityDialog({ table, targets, onClose }: DialogProps): J
 
 /** Changes the units and auto scaling of a global index. */
 export function IndexCapacityDialog(props: DialogProps & { index: GlobalIndexDescription }): JSX.Element {
-  const { table, index, targets, onClose } = props;
+  const seen = useSeenCapacity({ table: props.table, targets: props.targets });
+  const { table, targets } = seen.value;
+  const indexOf = ({ GlobalSecondaryIndexes: all }: TableDescription) =>
+    all?.find(({ IndexName }) => IndexName === props.index.IndexName) ?? props.index;
+  const index = indexOf(table);
   const resource = { table: table.TableName, index: index.IndexName };
   const [draft, setDraft] = useCapacityDraft(
     capacityDraftOf(index, (access) => findTarget(targets, resource, access)),
@@ -57,15 +72,26 @@ export function IndexCapacityDialog(props: DialogProps & { index: GlobalIndexDes
       wide
       title={`Edit capacity of ${index.IndexName}`}
       success="Saved the capacity."
-      steps={() => indexCapacitySteps(table, index, targets, draft)}
-      onClose={onClose}
+      steps={async () => {
+        const current = await seen.verify();
+        return indexCapacitySteps(current.table, indexOf(current.table), current.targets, draft);
+      }}
+      onClose={props.onClose}
     >
       <CapacityFields mode={billingMode(table)} value={draft} onChange={setDraft} />
     </ChangeDialog>
   );
 }
 
-/** The requests are computed from the polled table, so the fields that the user has not edited follow it. */
+function useSeenCapacity(initial: Capacity): Seen<Capacity> {
+  const read = async () => {
+    const table = await describeTable(initial.table.TableName);
+    return { table, targets: await readScalingTargets(table) };
+  };
+  return useSeen(initial, read, ({ table, targets }) => capacitySettings(table, targets));
+}
+
+/** The fields that the user has not edited follow the current settings. */
 function useCapacityDraft(current: CapacityDraft): [CapacityDraft, (edited: CapacityDraft) => void] {
   const [edit, setEdit] = useState({ base: current, edited: current });
   return [rebaseDraft(edit.base, edit.edited, current), (edited) => setEdit({ base: current, edited })];

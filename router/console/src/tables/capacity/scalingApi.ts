@@ -1,4 +1,4 @@
-import { autoscaling } from '../../api/client';
+import { autoscaling, isApiError } from '../../api/client';
 import { useQuery } from '../../api/useQuery';
 import type { Query } from '../../api/useQuery';
 import type { TableDescription } from '../types';
@@ -34,12 +34,26 @@ export interface ScalingActivity extends Dimension {
 
 /** Loads the auto scaling targets of a table and its global indexes. */
 export function useScalingTargets(table: TableDescription): Query<ScalingTarget[]> {
-  const indexes = (table.GlobalSecondaryIndexes ?? []).map((index) => index.IndexName);
-  const ids = [undefined, ...indexes].map((index) => resourceId({ table: table.TableName, index }));
+  const ids = resourceIds(table);
   return useQuery((signal) => loadTargets(ids, signal), [ids.join()], {
     pollMillis: POLL_MILLIS,
     keepPrevious: true,
   });
+}
+
+/** Reads the targets once. A user who may not see them gets none, and can still change the capacity. */
+export async function readScalingTargets(table: TableDescription): Promise<ScalingTarget[]> {
+  try {
+    return await loadTargets(resourceIds(table));
+  } catch (error) {
+    if (isApiError(error, 'AccessDeniedException')) return [];
+    throw error;
+  }
+}
+
+function resourceIds(table: TableDescription): string[] {
+  const indexes = (table.GlobalSecondaryIndexes ?? []).map((index) => index.IndexName);
+  return [undefined, ...indexes].map((index) => resourceId({ table: table.TableName, index }));
 }
 
 /** Loads the latest activities of the resources that have targets, newest first. */
@@ -57,7 +71,7 @@ export function useScalingActivities(targets: readonly ScalingTarget[]): Query<S
 }
 
 /** A table and its 20 indexes have at most 42 targets, which fit in one page. */
-async function loadTargets(ids: string[], signal: AbortSignal): Promise<ScalingTarget[]> {
+async function loadTargets(ids: string[], signal?: AbortSignal): Promise<ScalingTarget[]> {
   const request = { ...NAMESPACE, ResourceIds: ids };
   const reply = await autoscaling<{ ScalableTargets: Target[] }>('DescribeScalableTargets', request, signal);
   const scaled = [...new Set(reply.ScalableTargets.map((target) => target.ResourceId))];
@@ -84,7 +98,7 @@ async function loadTargets(ids: string[], signal: AbortSignal): Promise<ScalingT
   });
 }
 
-function describeEach<T>(operation: string, ids: string[], signal: AbortSignal): Promise<T[]> {
+function describeEach<T>(operation: string, ids: string[], signal?: AbortSignal): Promise<T[]> {
   return Promise.all(
     ids.map((ResourceId) => autoscaling<T>(operation, { ...NAMESPACE, ResourceId }, signal)),
   );

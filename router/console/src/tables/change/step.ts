@@ -7,6 +7,9 @@ export interface Step {
   request: object;
 }
 
+/** Returns the requests of a form. It can first read the current state, and throw to refuse the change. */
+export type StepPlan = () => Step[] | Promise<Step[]>;
+
 /** The result of steps that stopped at a failure. */
 export interface StepFailure {
   /** The steps that took effect. */

@@ -4,16 +4,16 @@ import { useAction } from '../../api/useAction';
 import { useIsMounted } from '../../app/useIsMounted';
 import { toast } from '../../ui';
 import { runSteps } from './step';
-import type { Step, StepFailure } from './step';
+import type { Step, StepFailure, StepPlan } from './step';
 
 /** The state of a change that the user submits. */
 export interface Steps {
   /** Sends the steps, unless the form has an invalid field. */
-  run: (steps: Step[]) => void;
+  run: (steps: Step[] | StepPlan) => void;
   /** Continues a partial change at the step that failed. */
   resume: () => void;
   pending: boolean;
-  /** The error of the first step. */
+  /** The error of the plan or of the first step. */
   error?: unknown;
   /** Set if a step failed after others took effect. */
   partial?: StepFailure;
@@ -32,17 +32,24 @@ export function focusInvalidField(): boolean {
  * the outcome.
  *
  * @param success the toast after the last step
+ * @param onFailed runs after a request has failed, and before its error is shown
  */
-export function useSteps(success: string, onDone: () => void): Steps {
+export function useSteps(
+  success: string,
+  onDone: () => void,
+  onFailed?: (error: unknown) => Promise<void>,
+): Steps {
   const [failure, setFailure] = useState<StepFailure>();
   const isMounted = useIsMounted();
 
-  const action = useAction(async (steps: Step[], done: Step[]) => {
+  const action = useAction(async (plan: Step[] | StepPlan, done: Step[]) => {
+    const steps = Array.isArray(plan) ? plan : await plan();
     const stop = await runSteps(steps, (step) => call(`aws/${step.service}/${step.operation}`, step.request));
     if (!stop) {
       toast(steps.length > 0 ? success : 'Nothing was changed.');
       if (isMounted()) onDone();
     } else if (isMounted()) {
+      await onFailed?.(stop.error);
       setFailure({ ...stop, done: [...done, ...stop.done] });
     } else {
       const finished = [...done, ...stop.done].map((step) => `Done: ${step.label}. `).join('');
@@ -61,7 +68,7 @@ export function useSteps(success: string, onDone: () => void): Steps {
       if (partial) action.run([partial.failed, ...partial.skipped], partial.done);
     },
     pending: action.pending,
-    error: partial ? undefined : failure?.error,
+    error: partial ? undefined : (action.error ?? failure?.error),
     partial,
   };
 }

@@ -4,9 +4,10 @@ import { Select, TextField } from '../../ui';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { updateTableStep } from '../change/step';
 import type { Step } from '../change/step';
-import { optionsOf, STREAM_VIEW_NAMES, streamView, tableClass } from '../describe';
-import type { StreamViewType, TableDescription } from '../types';
-import { encryptionDraftOf, sameEncryption, sseSpecification } from './encryptionDraft';
+import { useSeenTable } from '../change/useSeen';
+import { optionsOf, STREAM_VIEW_NAMES, streamView, TABLE_CLASS_NAMES, tableClass } from '../describe';
+import type { StreamViewType, TableClass, TableDescription } from '../types';
+import { type EncryptionDraft, encryptionDraftOf, sameEncryption, sseSpecification } from './encryptionDraft';
 import { EncryptionFields, ProtectionField, TableClassField } from './settingFields';
 
 /** The properties of a dialog that changes one setting. */
@@ -15,7 +16,7 @@ export interface SettingDialogProps {
   onClose: () => void;
 }
 
-/** Turns time to live on, or off if the table has an expiry attribute. */
+/** Turns time to live on, or off if the table has an expiry attribute. The API refuses an outdated request. */
 export function TimeToLiveDialog(props: SettingDialogProps & { attribute: string | undefined }): JSX.Element {
   const [name, setName] = useState(props.attribute ?? '');
   const [enable] = useState(props.attribute === undefined);
@@ -54,6 +55,7 @@ export function TimeToLiveDialog(props: SettingDialogProps & { attribute: string
 /** Turns the stream on or off. As in DynamoDB, its view type cannot change while it is on. */
 export function StreamDialog({ table, onClose }: SettingDialogProps): JSX.Element {
   const [wasOn] = useState(streamView(table) !== undefined);
+  const seen = useSeenTable(table, (each) => ({ 'The stream': streamView(each) && each.LatestStreamLabel }));
   const [view, setView] = useState<StreamViewType>('NEW_AND_OLD_IMAGES');
   const change = { StreamSpecification: { StreamEnabled: !wasOn, StreamViewType: wasOn ? undefined : view } };
   return (
@@ -62,7 +64,7 @@ export function StreamDialog({ table, onClose }: SettingDialogProps): JSX.Elemen
       submitLabel={wasOn ? 'Turn off' : 'Turn on'}
       danger={wasOn}
       success="Saved the stream setting."
-      steps={() => [updateTableStep('Update the table', table.TableName, change)]}
+      steps={async () => update(await seen.verify(), true, change)}
       onClose={onClose}
     >
       {wasOn ? (
@@ -79,14 +81,18 @@ export function StreamDialog({ table, onClose }: SettingDialogProps): JSX.Elemen
 
 /** Changes the encryption key. */
 export function EncryptionDialog({ table, onClose }: SettingDialogProps): JSX.Element {
-  const current = encryptionDraftOf(table.SSEDescription);
-  const [draft, setDraft] = useState(current);
+  const seen = useSeenTable(table, (each) => ({ 'The key': each.SSEDescription?.KMSMasterKeyArn }));
+  const current = encryptionDraftOf(seen.value.SSEDescription);
+  const [chosen, setDraft] = useState<EncryptionDraft>();
+  const draft = chosen ?? current;
   return (
     <ChangeDialog
       title="Edit encryption"
       success="Saved the encryption key."
-      steps={() =>
-        update(table, !sameEncryption(current, draft), { SSESpecification: sseSpecification(draft) })
+      steps={async () =>
+        update(await seen.verify(), !sameEncryption(current, draft), {
+          SSESpecification: sseSpecification(draft),
+        })
       }
       onClose={onClose}
     >
@@ -97,12 +103,15 @@ export function EncryptionDialog({ table, onClose }: SettingDialogProps): JSX.El
 
 /** Changes the table class. */
 export function TableClassDialog({ table, onClose }: SettingDialogProps): JSX.Element {
-  const [value, setValue] = useState(tableClass(table));
+  const seen = useSeenTable(table, (each) => ({ 'The table class': TABLE_CLASS_NAMES[tableClass(each)] }));
+  const current = tableClass(seen.value);
+  const [chosen, setValue] = useState<TableClass>();
+  const value = chosen ?? current;
   return (
     <ChangeDialog
       title="Edit table class"
       success="Saved the table class."
-      steps={() => update(table, value !== tableClass(table), { TableClass: value })}
+      steps={async () => update(await seen.verify(), value !== current, { TableClass: value })}
       onClose={onClose}
     >
       <TableClassField value={value} onChange={setValue} />
@@ -113,13 +122,17 @@ export function TableClassDialog({ table, onClose }: SettingDialogProps): JSX.El
 
 /** Turns deletion protection on or off. */
 export function ProtectionDialog({ table, onClose }: SettingDialogProps): JSX.Element {
-  const current = table.DeletionProtectionEnabled ?? false;
-  const [value, setValue] = useState(current);
+  const seen = useSeenTable(table, (each) => ({
+    'Deletion protection': each.DeletionProtectionEnabled ? 'on' : 'off',
+  }));
+  const current = seen.value.DeletionProtectionEnabled ?? false;
+  const [chosen, setValue] = useState<boolean>();
+  const value = chosen ?? current;
   return (
     <ChangeDialog
       title="Edit deletion protection"
       success={`Deletion protection is ${value ? 'on' : 'off'}.`}
-      steps={() => update(table, value !== current, { DeletionProtectionEnabled: value })}
+      steps={async () => update(await seen.verify(), value !== current, { DeletionProtectionEnabled: value })}
       onClose={onClose}
     >
       <ProtectionField value={value} onChange={setValue} />

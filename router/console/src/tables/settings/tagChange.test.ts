@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tagKeyError, tagSteps } from './tagChange';
+import { rebaseTags, tagKeyError, tagSteps } from './tagChange';
 
 const tag = (Key: string, Value = '') => ({ Key, Value });
 
@@ -30,5 +30,13 @@ test('a repeated key and a value without a key are errors', () => {
   assert.deepEqual(
     rows.map((_, i) => tagKeyError(rows, i)),
     [undefined, 'Another tag has this key.', 'Enter a key.', undefined],
+  );
+});
+
+test("the form takes over another client's changes, and keeps the user's", () => {
+  const of = (text: string) => text.split(' ').map((tag) => ({ Key: tag.charAt(0), Value: tag.slice(1) }));
+  assert.deepEqual(
+    rebaseTags(of('a0 b0 c0 d0 e0'), of('a1 b0 c0 e1 f1'), of('a0 b2 d0 e2 g2')),
+    of('a1 b2 e1 f1 g2'),
   );
 });

@@ -17,6 +17,19 @@ export function tagKeyError(rows: readonly Tag[], row: number): string | undefin
   return rows.findIndex(({ Key }) => Key === tag.Key) < row ? 'Another tag has this key.' : undefined;
 }
 
+/** Applies to the rows what another client has changed since `base`, except in tags that the user changed. */
+export function rebaseTags(base: readonly Tag[], rows: readonly Tag[], current: readonly Tag[]): Tag[] {
+  const valueIn = (tags: readonly Tag[], key: string) => tags.find(({ Key }) => Key === key)?.Value;
+  const kept = rows.flatMap((row) => {
+    if (row.Value !== valueIn(base, row.Key)) return [row];
+    return current.filter(({ Key }) => Key === row.Key);
+  });
+  const added = current.filter(
+    ({ Key }) => valueIn(base, Key) === undefined && valueIn(rows, Key) === undefined,
+  );
+  return [...kept, ...added];
+}
+
 /** Returns the requests that change only the tags that differ. */
 export function tagSteps(arn: string, before: readonly Tag[], rows: readonly Tag[]): Step[] {
   const after = filledTags(rows);

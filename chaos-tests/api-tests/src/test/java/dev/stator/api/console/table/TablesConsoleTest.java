@@ -19,6 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughput;
+import software.amazon.awssdk.services.dynamodb.model.TableClass;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.Tag;
 
@@ -82,6 +85,64 @@ class TablesConsoleTest {
     Await.until(
         "the new capacity",
         () -> describe(dynamo, name).provisionedThroughput().readCapacityUnits() == 12);
+  }
+
+  @Test
+  void aFormShowsAnotherClientsChangeBeforeItSaves(
+      ConsolePage console, Tables tables, DynamoDbClient dynamo) {
+    String name =
+        tables.create(request -> {
+          Tables.keys(request, "pk:S");
+          request.billingMode(BillingMode.PROVISIONED).provisionedThroughput(units(5, 5));
+        });
+    var arn = describe(dynamo, name).tableArn();
+    console.open("#/tables/" + name + "/settings");
+    console.button("Edit tags").click();
+    console.field("Tag key 1").fill("a");
+    console.field("Tag value 1").fill("mine");
+    var theirs = List.of(tag("a", "theirs"), tag("b", "theirs"));
+    dynamo.tagResource(r -> r.resourceArn(arn).tags(theirs));
+    console.button("Save").click();
+    assertThat(console.dialog()).containsText("The tag \"a\" was not set and is now \"theirs\"");
+    assertEquals(theirs, dynamo.listTagsOfResource(r -> r.resourceArn(arn)).tags());
+    console.button("Save").click();
+    assertThat(console.dialog()).isHidden();
+    assertEquals(
+        List.of(tag("a", "mine"), tag("b", "theirs")),
+        dynamo.listTagsOfResource(r -> r.resourceArn(arn)).tags());
+
+    console.role(AriaRole.TAB, "Capacity").click();
+    console.button("Edit capacity").click();
+    console.field("Read capacity units").fill("12");
+    dynamo.updateTable(r -> r.tableName(name).provisionedThroughput(units(5, 30)));
+    tables.awaitActive(name);
+    console.button("Save").click();
+    assertThat(console.dialog()).containsText("Write capacity was 5 and is now 30");
+    console.screenshot("table-concurrent-change");
+    console.button("Save").click();
+    assertThat(console.dialog()).isHidden();
+    tables.awaitActive(name);
+    var saved = describe(dynamo, name).provisionedThroughput();
+    assertEquals(List.of(12L, 30L), List.of(saved.readCapacityUnits(), saved.writeCapacityUnits()));
+
+    console.role(AriaRole.TAB, "Settings").click();
+    console.button("Edit table class").click();
+    console.field("Table class").selectOption("Standard");
+    dynamo.updateTable(r -> r.tableName(name).tableClass(TableClass.STANDARD_INFREQUENT_ACCESS));
+    tables.awaitActive(name);
+    console.button("Save").click();
+    assertThat(console.dialog()).containsText("was Standard and is now Standard-IA");
+  }
+
+  private static ProvisionedThroughput units(long read, long write) {
+    return ProvisionedThroughput.builder()
+        .readCapacityUnits(read)
+        .writeCapacityUnits(write)
+        .build();
+  }
+
+  private static Tag tag(String key, String value) {
+    return Tag.builder().key(key).value(value).build();
   }
 
   @Soak
