@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { call, dynamodb, UNREACHABLE } from './client';
-import { reachable, sessionExpired } from './connection';
+import { reachable, sessionExpired, tabUser } from './connection';
 
 function respond(t: TestContext, status: number, body: string) {
   reachable.set(true);
@@ -54,4 +54,23 @@ test('status 401 ends the session, except for a failed sign-in', async (t) => {
   assert.equal(sessionExpired.get(), false);
   await assert.rejects(dynamodb('Scan'));
   assert.equal(sessionExpired.get(), true);
+});
+
+test('half of a surrogate pair is not sent', async (t) => {
+  respond(t, 200, '{}');
+  await assert.rejects(dynamodb('PutItem', { Item: { a: { SS: ['x\ud800'] } } }), /"\\ud800"/);
+  await assert.rejects(dynamodb('PutItem', { Item: { '\udc00': { N: '1' } } }), /"\\udc00"/);
+  await dynamodb('PutItem', { Item: { '😀': { S: '😀 \\ud800' } } });
+});
+
+test('a call names the user that the tab shows, except for the calls that find or change the user', async (t) => {
+  const users: (string | null)[] = [];
+  t.mock.method(globalThis, 'fetch', (_url: string, { headers }: RequestInit) => {
+    users.push(new Headers(headers).get('X-Stator-User'));
+    return Promise.resolve(new Response('{}'));
+  });
+  tabUser.set('alice');
+  await dynamodb('Scan');
+  await call('session');
+  assert.deepEqual(users, ['alice', null]);
 });

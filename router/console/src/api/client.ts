@@ -1,5 +1,5 @@
 import { selectedRegion } from '../app/router';
-import { reachable, sessionExpired } from './connection';
+import { reachable, sessionExpired, tabUser } from './connection';
 
 /** A failed console call. `status` is 0 when the router sent no response. */
 export class ApiError extends Error {
@@ -41,9 +41,9 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Calls a console endpoint in the selected region. Rejects with an {@link ApiError} unless aborted. */
+/** Calls a console endpoint in the selected region. Rejects with an {@link ApiError} unless aborted or not sent. */
 export async function call<T>(name: string, body: object = {}, signal?: AbortSignal): Promise<T> {
-  const { status, text } = await post(name, JSON.stringify(body), signal);
+  const { status, text } = await post(name, JSON.stringify(body, requireUnicode), signal);
   // As in DynamoDB, TagResource and UntagResource succeed with an empty body.
   const json = parseObject(text || '{}');
   // A proxy in front of a stopped router responds with a gateway error of its own.
@@ -69,9 +69,21 @@ export function autoscaling<T>(operation: string, body: object = {}, signal?: Ab
   return call(`aws/autoscaling/${operation}`, body, signal);
 }
 
+/** Half of a surrogate pair has no UTF-8 form, so the router would store a question mark. */
+function requireUnicode(name: string, value: unknown): unknown {
+  const half = [name, value].flatMap(
+    (text) => (typeof text === 'string' && /\p{Surrogate}/u.exec(text)) || [],
+  )[0];
+  if (half === undefined) return value;
+  throw new Error(
+    `The text contains ${JSON.stringify(half)}, which is half of a surrogate pair and cannot be stored. Remove it, or add the other half.`,
+  );
+}
+
 async function post(name: string, body: string, signal?: AbortSignal) {
   // The session does not depend on the region, so a wrong region in a link cannot prevent signing in.
   const region = SESSION_ENDPOINTS.includes(name) ? undefined : selectedRegion();
+  const user = SESSION_ENDPOINTS.includes(name) ? undefined : tabUser.get();
   const timeout = AbortSignal.timeout(name === 'session' ? SESSION_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
   const slow = name === 'session' ? undefined : setTimeout(() => void probeRouter(), SLOW_MILLIS);
   try {
@@ -81,6 +93,7 @@ async function post(name: string, body: string, signal?: AbortSignal) {
         'Content-Type': 'application/json',
         'X-Stator-Console': '1',
         ...(region && { 'X-Stator-Region': region }),
+        ...(user && { 'X-Stator-User': user }),
       },
       body,
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,

@@ -25,6 +25,8 @@ export interface Session {
   apiActions: string[];
   /** Why nobody can sign in to this router, or null. */
   signInRefusal: string | null;
+  /** Set by a sign-out that deleted the cookie but could not end the session. */
+  signOutWarning: string | null;
 }
 
 /** Provided by the application to every page. */

@@ -14,7 +14,7 @@ import { Shortcuts } from './Shortcuts';
 import './shell.css';
 
 /** The header, the navigation and the current page. */
-export function Layout(props: { defaultRegion: string; onSignedOut: () => void }): JSX.Element {
+export function Layout(props: { defaultRegion: string; signOut: () => Promise<void> }): JSX.Element {
   const { region, secure } = useSession();
   const { path } = useLocation();
   const [menuOpen, setMenuOpen] = useState(false);
@@ -60,7 +60,7 @@ export function Layout(props: { defaultRegion: string; onSignedOut: () => void }
         <RegionSelect defaultRegion={props.defaultRegion} />
         <ThemeSelect />
         <Shortcuts />
-        {secure && <UserMenu onSignedOut={props.onSignedOut} />}
+        {secure && <UserMenu signOut={props.signOut} />}
       </header>
       <Navigation open={menuOpen} onNavigate={() => setMenuOpen(false)} />
       <main id="main" ref={main} class="shell-main" tabIndex={-1}>

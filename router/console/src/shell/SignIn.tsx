@@ -23,12 +23,14 @@ export function EntryPage({ title, children }: { title: string; children: Compon
 }
 
 /** Asks for an access key, or shows the reason why the router refuses all sign-ins. */
-export function SignInPage(props: { refusal: string | null; onSignedIn: OnSignedIn }): JSX.Element {
+export function SignInPage(props: { session: Session; onSignedIn: OnSignedIn }): JSX.Element {
+  const { signInRefusal, signOutWarning } = props.session;
   return (
     <EntryPage title="Sign in">
-      {props.refusal ? (
+      {signOutWarning && <Alert tone="warning">{signOutWarning}</Alert>}
+      {signInRefusal ? (
         <Alert tone="warning" title="Sign-in is not available">
-          {props.refusal}
+          {signInRefusal}
         </Alert>
       ) : (
         <SignInForm onSignedIn={props.onSignedIn}>
@@ -39,10 +41,14 @@ export function SignInPage(props: { refusal: string | null; onSignedIn: OnSigned
   );
 }
 
-/** Asks for an access key on top of the current page, so that unsaved changes survive an expired session. */
-export function SignInAgainDialog(props: { onSignedIn: OnSignedIn; onClose: () => void }): JSX.Element {
+/** Asks for an access key in front of the hidden page, whose unsaved changes survive. Closing it signs out. */
+export function SignInAgainDialog(props: {
+  onSignedIn: OnSignedIn;
+  signOut: () => Promise<void>;
+}): JSX.Element {
+  const close = useAction(props.signOut);
   return (
-    <Dialog title="Your session has expired" onClose={props.onClose}>
+    <Dialog title="Your session has expired" error={close.error} onClose={close.run}>
       <SignInForm onSignedIn={props.onSignedIn}>Sign in again to continue on this page.</SignInForm>
     </Dialog>
   );

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { call, errorMessage } from '../api/client';
+import { errorMessage } from '../api/client';
 import { href, useLocation } from '../app/router';
 import { useSession } from '../app/session';
 import { useStore } from '../app/store';
@@ -41,12 +41,12 @@ export function ThemeSelect(): JSX.Element {
 }
 
 /** The user's name and the button that signs out. */
-export function UserMenu({ onSignedOut }: { onSignedOut: () => void }): JSX.Element {
+export function UserMenu(props: { signOut: () => Promise<void> }): JSX.Element {
   const user = useSession().user ?? '';
   const signOut = () => {
-    call('sign-out').then(onSignedOut, (error: unknown) =>
-      toast(`You are still signed in. ${errorMessage(error)}`, 'danger'),
-    );
+    props
+      .signOut()
+      .catch((error: unknown) => toast(`You are still signed in. ${errorMessage(error)}`, 'danger'));
   };
   return (
     <>

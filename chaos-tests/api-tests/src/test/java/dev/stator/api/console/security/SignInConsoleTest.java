@@ -2,6 +2,7 @@ package dev.stator.api.console.security;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.api.authorization.SecureServer;
 import dev.stator.api.authorization.User;
@@ -47,6 +48,41 @@ class SignInConsoleTest {
     user.deactivateKey();
     console.open("#/tables");
     assertThat(console.dialog()).containsText("Sign in again");
+    assertThat(page.locator("main")).isHidden();
+    console.button("Close dialog").click();
+    assertThat(console.heading("Sign in")).isVisible();
+    assertEquals(List.of(), page.context().cookies());
+  }
+
+  @Test
+  void everyTabFollowsTheSessionAndACopiedCookieStopsWorking(
+      ConsolePage console, SecureServer server) {
+    var first = server.newUser();
+    var second = server.newUser();
+    SecureConsole.signIn(console, server, first, "#/");
+    var page = console.page();
+    assertThat(console.button("Sign out")).isVisible();
+    var otherTab = page.context().newPage();
+    otherTab.navigate(page.url());
+    assertThat(otherTab.locator(".shell-user")).containsText(first.name());
+    var copied = page.context().cookies();
+
+    console.button("Sign out").click();
+    assertThat(otherTab.locator("h1")).hasText("Sign in");
+    page.context().addCookies(copied);
+    assertTrue(SecureConsole.call(console, "session", "{}").contains("\"signedIn\":false"));
+
+    signIn(console, second.credentials().accessKeyId(), second.credentials().secretAccessKey());
+    assertThat(otherTab.locator(".shell-user")).containsText(second.name());
+    assertThat(page.locator(".shell-user")).containsText(second.name());
+
+    // A sign-in at a router on another port replaces the cookie without a message to these tabs.
+    SecureConsole.call(
+        console,
+        "sign-in",
+        "{'accessKeyId':'%s','secretAccessKey':'%s'}"
+            .formatted(first.credentials().accessKeyId(), first.credentials().secretAccessKey()));
+    assertThat(otherTab.locator(".shell-user")).containsText(first.name());
   }
 
   private static void signIn(ConsolePage console, String accessKeyId, String secret) {
