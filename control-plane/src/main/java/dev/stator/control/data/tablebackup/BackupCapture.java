@@ -183,7 +183,7 @@ public final class BackupCapture {
     if (failure instanceof FeedLostException lost) {
       throw new DataJobException(
           "ChangesLost",
-          "Changes during the backup were lost. %s Check the object store and the setting %s, and create the backup again."
+          "Changes during the backup were lost. %s Check the object store, the free disk space and the setting %s, and create the backup again."
               .formatted(lost.getMessage(), FeedSettings.BACKLOG_LIMIT.name()));
     }
     var permanent = failure == null ? null : TaskFailures.permanent(failure);

@@ -90,6 +90,18 @@ public final class ClusterSetting<T> {
         help);
   }
 
+  /** Declares a size whose default is {@link Long#MAX_VALUE}, which is written as {@code none}. */
+  public static ClusterSetting<Long> optionalBytes(String name, long min, String help) {
+    var size = bytes(name, Long.MAX_VALUE, min, help);
+    return new ClusterSetting<>(
+        name,
+        Long.MAX_VALUE,
+        size.expected + ", or none",
+        text -> text.equals("none") ? Optional.of(Long.MAX_VALUE) : size.parser.apply(text),
+        value -> value == Long.MAX_VALUE ? "none" : size.printer.apply(value),
+        help);
+  }
+
   /** Declares a duration. The upper limit keeps it representable in nanoseconds. */
   public static ClusterSetting<Duration> duration(
       String name, Duration defaultValue, Duration min, String help) {

@@ -16,20 +16,24 @@ final class FeedFindings {
   /** The same as in the alert rules. */
   private static final Duration OVERFLOW_REPORTED = Duration.ofMinutes(30);
 
+  private final String nodeId;
   private final LongSupplier nanoTime;
   private final Map<Long, Long> overflowNanos = new HashMap<>();
   private Map<Long, Long> overflows = Map.of();
   private List<Finding> findings = List.of();
 
-  FeedFindings(LongSupplier nanoTime) {
+  FeedFindings(String nodeId, LongSupplier nanoTime) {
+    this.nodeId = nodeId;
     this.nanoTime = nanoTime;
   }
 
   /**
    * @param backlogs the unread bytes, by partition
    * @param counts how many consumers each open replica has stopped, by partition
+   * @param fillsDisk whether the backlogs are large compared with the free disk space
    */
-  synchronized void update(Map<Long, Long> backlogs, Map<Long, Long> counts, long bytesMax) {
+  synchronized void update(
+      Map<Long, Long> backlogs, Map<Long, Long> counts, long bytesMax, boolean fillsDisk) {
     long now = nanoTime.getAsLong();
     counts.forEach((id, count) -> {
       if (count > overflows.getOrDefault(id, 0L)) {
@@ -52,10 +56,17 @@ final class FeedFindings {
             CONSUMERS.warning(
                 List.of("partition " + id),
                 "Unread changes fill over half of the change feed's limit. At the limit they are dropped.",
-                "Repair the object store, region or Kinesis stream that is behind, or raise the cluster setting %s."
+                "Repair the object store, region or Kinesis stream that is behind, or raise or reset the cluster setting %s."
                     .formatted(FeedSettings.BACKLOG_LIMIT.name())));
       }
     });
+    if (fillsDisk) {
+      current.add(
+          CONSUMERS.warning(
+              List.of(nodeId),
+              "Unread changes are large compared with the free disk space. They are dropped when the disk is nearly full.",
+              "Repair the object store, region or Kinesis stream that is behind, or add disk space or a node."));
+    }
     findings = List.copyOf(current);
   }
 

@@ -17,6 +17,7 @@ import dev.stator.runtime.text.Figures;
 import dev.stator.runtime.text.Shareable;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
+import dev.stator.storage.health.DiskGuard;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -41,8 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes {@link FeedCommand.Limit} when a backlog exceeds the limit of its partition or of this
- * node, or a consumer has been left behind. Apply checks again, so a late command is harmless.
+ * Proposes {@link FeedCommand.Limit} when a backlog exceeds the operator's limit or is about to
+ * fill this node's disk, or a consumer has been left behind. Apply checks again, so a late command
+ * is harmless.
  *
  * <p>It also proposes the command while the partition's clock differs from the wall clock. Any
  * entry records that for the consumers, but an idle partition would write none.
@@ -62,17 +64,18 @@ public final class FeedLimiter implements FeatureService {
 
   private final Replicas replicas;
   private final LongSupplier physicalMillis;
-  private final LongSupplier spareDiskBytes;
+  private final DiskGuard disk;
   private final Function<String, Channel> channels;
-  private final FeedFindings findings = new FeedFindings(System::nanoTime);
+  private final FeedFindings findings;
   private final PitrConsumers pitrConsumers = new PitrConsumers();
   private final BackgroundLoop loop = new BackgroundLoop("feed-limiter", this::checkAll);
 
   public FeedLimiter(NodeContext node) {
     this.replicas = node.replicas();
     this.physicalMillis = node.clock()::deletionMillis;
-    this.spareDiskBytes = node.disk()::spareBytes;
+    this.disk = node.disk();
     this.channels = node.channels();
+    this.findings = new FeedFindings(node.nodeId(), System::nanoTime);
   }
 
   @Override
@@ -107,8 +110,14 @@ public final class FeedLimiter implements FeatureService {
             e);
       }
     }
-    NodeBacklogLimit.limits(backlogs, spareDiskBytes.getAsLong()).forEach(this::protectDisk);
-    findings.update(backlogs, overflows, FeedSettings.BACKLOG_LIMIT.get(replicas.map()));
+    long spareBytes = disk.spareBytes();
+    long minimumBytes = disk.minimumBytes();
+    NodeBacklogLimit.limits(backlogs, spareBytes, minimumBytes).forEach(this::protectDisk);
+    findings.update(
+        backlogs,
+        overflows,
+        FeedSettings.BACKLOG_LIMIT.get(replicas.map()),
+        NodeBacklogLimit.isNear(backlogs, spareBytes, minimumBytes));
     return PERIOD;
   }
 

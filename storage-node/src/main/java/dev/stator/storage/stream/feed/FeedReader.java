@@ -122,9 +122,7 @@ public final class FeedReader {
       case ACTIVE ->
           consumer.since() <= subscriptionVersion ? null : "the consumer was registered again";
       case OVERFLOWED ->
-          "unread changes exceeded "
-              + FeedSettings.BACKLOG_LIMIT.name()
-              + ", or the disk was nearly full";
+          "a disk was nearly full, or unread changes exceeded " + FeedSettings.BACKLOG_LIMIT.name();
       case EXPIRED -> "its changes were not read for " + FeedLimiter.IDLE_MAX.toDays() + " days";
       case RECOVERED -> "the partition was recovered and may have lost writes";
       case INCOMPLETE -> "it was merged with a partition that did not have the consumer";
