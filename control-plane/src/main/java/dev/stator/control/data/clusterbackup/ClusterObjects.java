@@ -141,7 +141,10 @@ public record ClusterObjects(ObjectStore store) {
   /** Returns the tables of a backup by UUID. */
   public Map<String, StoredTable> tables(Manifest manifest, ArchiveKeys keys) throws IOException {
     return ManifestFiles.read(
-            store, manifest.tables(), StoredTables.class, keys.open(manifest.metadata().key()))
+            store,
+            manifest.tables(),
+            StoredTables.class,
+            keys.openAuthenticated(manifest.metadata().key()))
         .tables();
   }
 

@@ -67,11 +67,7 @@ final class JobState {
               services.keys().create(KeyNames.MASTER),
               FileKey.NONE);
       var job = DataJob.find(services.image(), jobId);
-      if (job != null
-          && job.tableName().isEmpty()
-          && services.keys().encrypts()
-          && !wrapped.encrypted()) {
-        // The state of a job of the whole cluster decides which identities are restored.
+      if (job != null && !trusts(job, wrapped)) {
         throw new DataJobException(
             DataJobException.INTERNAL,
             "The job's stored state is not encrypted. Start the job again.");
@@ -80,6 +76,21 @@ final class JobState {
       key = known;
     }
     return known;
+  }
+
+  /**
+   * State without encryption can be forged. That of a job of the whole cluster decides which
+   * identities are restored. That of the others can name the files or the key of a backup.
+   */
+  private boolean trusts(DataJob job, ArchiveKey wrapped) {
+    if (job.tableName().isEmpty()) {
+      return wrapped.encrypted() || !services.keys().encrypts();
+    }
+    return switch (job.kind()) {
+      case BACKUP, RESTORE, EXPORT, REFILL, CLUSTER_BACKUP, CLUSTER_RESTORE ->
+          services.keys().accepts(wrapped);
+      case VERIFY, CLUSTER_VERIFY, IMPORT, BULK_PUT, INDEX_REPAIR -> true;
+    };
   }
 
   /** Jobs and backups have the same form of ID. */

@@ -1,6 +1,7 @@
 package dev.stator.control.data.tablebackup;
 
 import dev.stator.archive.cut.Snapshot;
+import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataServices;
@@ -25,7 +26,7 @@ public final class BackupResolver {
   }
 
   /**
-   * @throws DataJobException if the backup was deleted
+   * @throws DataJobException if the backup was deleted, or its record describes another table
    * @throws ObjectStoreException names a manifest that is missing or corrupt, or a missing key
    */
   public Snapshot resolve(String backupId) throws IOException, InterruptedException {
@@ -39,6 +40,15 @@ public final class BackupResolver {
           .inCluster(backup.clusterId())
           .resolve(backup.table().tableUuid(), backup.createdMillis());
     }
-    return new BackupObjects(services.stores().archive()).snapshot(backupId, services.keys());
+    var snapshot =
+        new BackupObjects(services.stores().archive()).snapshot(backupId, services.keys());
+    // The record can come from the manifest, which is not authenticated.
+    if (backup != null && !backup.table().equals(snapshot.table())) {
+      throw new DataJobException(
+          ObjectStoreException.NOT_AUTHENTICATED,
+          "The backup %s has the contents of another table, so its manifest was altered. Use another backup, and check who can write to the object store."
+              .formatted(backup.arn()));
+    }
+    return snapshot;
   }
 }

@@ -27,6 +27,10 @@ public final class FakeLeader implements ReconcileContext {
 
   /** Returns the services of a new process. */
   public DataServices services(Path store) {
+    return services(store, Security.NONE);
+  }
+
+  public DataServices services(Path store, Security security) {
     return new DataServices(
         new MapChanges(() -> image),
         () -> null,
@@ -34,7 +38,7 @@ public final class FakeLeader implements ReconcileContext {
         null,
         new NodeTasks(() -> image, new NodeReports(() -> 0, () -> 0), null, null, 1),
         new ObjectStores(ObjectStoreConfig.directory(store)),
-        new ArchiveKeys(Security.NONE, () -> image),
+        new ArchiveKeys(security, () -> image),
         new ClusterClock(
             System::currentTimeMillis,
             () -> List.of(System.currentTimeMillis()),

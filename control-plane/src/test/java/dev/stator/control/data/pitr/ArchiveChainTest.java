@@ -20,6 +20,7 @@ import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.KeyAccess;
 import dev.stator.model.encryption.KeyRing;
 import dev.stator.model.encryption.KeySource;
+import dev.stator.model.settings.BackupSettings;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -181,6 +182,22 @@ class ArchiveChainTest {
     other.cluster.set(lookup, "request");
     new ArchiveLookups(other.cluster).step();
     assertEquals("failed: the store is down", other.cluster.image().properties().get(lookup));
+  }
+
+  @Test
+  void aSecureClusterRestoresAnUnencryptedTimeOnlyWithTheSetting() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    long unencrypted = pitr.writeAndRound(table);
+    var security = SecurityDirectory.create(directory.resolve("security"));
+    cluster.keys =
+        new ArchiveKeys(Security.open(security.path(), ProcessRole.CONTROL_PLANE), cluster::image);
+    pitr.rounds(4);
+    pitr.assertRestores(table, pitr.writeAndRound(table));
+    assertThrows(ObjectStoreException.class, () -> pitr.assertRestores(table, unencrypted));
+
+    var setting = BackupSettings.RESTORE_UNENCRYPTED.set("true");
+    cluster.set(setting.key(), setting.value());
+    pitr.assertRestores(table, unencrypted);
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyNames;
+import dev.stator.model.settings.BackupSettings;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.rpc.keys.MasterKeyWatch;
 import dev.stator.rpc.keys.provider.KeyProvider;
@@ -111,6 +112,25 @@ public final class ArchiveKeys {
         AesGcm.key(
             AesGcm.decrypt(Objects.requireNonNull(opened.secret()), CONTEXT, key.rewrapped())
                 .orElseThrow(() -> unavailable(key, "It cannot decrypt the data key."))));
+  }
+
+  /**
+   * Unwraps the key of data that will be restored or exported. Only encryption authenticates data,
+   * so a secure cluster refuses {@link ArchiveKey#NONE} unless an operator has allowed it.
+   */
+  public FileKey openAuthenticated(ArchiveKey key) throws IOException {
+    if (!accepts(key)) {
+      throw new ObjectStoreException(
+          ObjectStoreException.NOT_AUTHENTICATED,
+          "The backup is not encrypted, so this secure cluster cannot tell whether it was forged. If it is from an open cluster and you trust the object store, run 'stator cluster settings set %s true'."
+              .formatted(BackupSettings.RESTORE_UNENCRYPTED.name()));
+    }
+    return open(key);
+  }
+
+  /** Whether {@link #openAuthenticated} trusts data with this key. */
+  public boolean accepts(ArchiveKey key) {
+    return key.encrypted() || !encrypts() || BackupSettings.RESTORE_UNENCRYPTED.get(map.get());
   }
 
   /** Returns a key that opens the same encrypted files, but needs only the table's current key. */

@@ -15,6 +15,7 @@ public class ObjectStoreException extends IOException {
   public static final String CORRUPT = "CorruptObject";
   public static final String NEWER_FORMAT = "UnsupportedFormat";
   public static final String KEY_UNAVAILABLE = "EncryptionKeyUnavailable";
+  public static final String NOT_AUTHENTICATED = "BackupNotAuthenticated";
 
   private static final long serialVersionUID = 1;
 

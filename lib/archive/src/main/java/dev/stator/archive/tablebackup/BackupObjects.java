@@ -98,16 +98,23 @@ public final class BackupObjects {
     return manifest;
   }
 
+  /** Returns the contents of a backup for a restore. */
   public Snapshot snapshot(String id, ArchiveKeys keys) throws IOException {
     var manifest = manifest(id);
-    return contents(manifest, keys.open(manifest.key()));
+    return contents(manifest, keys.openAuthenticated(manifest.key()));
   }
 
   public FileBatches files(String id, ArchiveKeys keys) throws IOException {
-    return FileBatches.of(snapshot(id, keys), store, keys);
+    var manifest = manifest(id);
+    return FileBatches.of(contents(manifest, keys.open(manifest.key())), store, keys);
   }
 
   private Snapshot contents(BackupManifest manifest, FileKey key) throws IOException {
+    // The manifest is not authenticated, but the encryption of the contents covers their name.
+    if (!manifest.contents().startsWith(dataPrefix(manifest.clusterId(), manifest.id()))) {
+      throw new CorruptObjectException(
+          store.describe(manifestName(manifest.id())), "it names the contents of another backup");
+    }
     return ManifestFiles.read(store, manifest.contents(), Snapshot.class, key);
   }
 

@@ -27,6 +27,12 @@ public final class BackupSettings {
           Duration.ofSeconds(1),
           "How long a cluster backup waits for a partition without a leader before it leaves out that partition's tables.");
 
+  public static final ClusterSetting<Boolean> RESTORE_UNENCRYPTED =
+      ClusterSetting.flag(
+          "backup.restore-unencrypted",
+          false,
+          "Whether a secure cluster restores and exports items that an open cluster has backed up. Anyone who can write to the object store can forge those.");
+
   /** The first cluster version that records damage. */
   public static final int VERIFY_SINCE_VERSION = 3;
 
@@ -68,6 +74,7 @@ public final class BackupSettings {
           CPU_PERCENT,
           DISCOVERY_INTERVAL,
           LEADER_TIMEOUT,
+          RESTORE_UNENCRYPTED,
           VERIFY_INTERVAL,
           VERIFY_RATE,
           MERGE_ROUNDS,

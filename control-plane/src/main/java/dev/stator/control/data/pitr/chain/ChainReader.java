@@ -50,7 +50,7 @@ public final class ChainReader {
     for (var span : tip.state().spans().reversed()) {
       var window = span.window(tip.head().closedMillis());
       if (window != null && window.contains(fromMillis) && window.contains(toMillis)) {
-        var key = keys.open(span.key());
+        var key = keys.openAuthenticated(span.key());
         long sequence = span.basesFrom(fromMillis).getFirst().sequence();
         var base = ManifestFiles.read(store, layout.base(sequence), Base.class, key);
         var links = new LinkCursor(store, layout, key, sequence, tip.head(), toMillis);
