@@ -111,8 +111,7 @@ export function SchedulesTab(): JSX.Element {
       {mayManage && clusterReadOnly && query.data?.schedules.some(({ cluster }) => cluster) && (
         <p class="muted">
           A schedule of the whole cluster needs an administrator's certificate. To change one, run{' '}
-          <code>stator backup schedule remove NAME</code> and{' '}
-          <code>stator backup schedule add NAME --cluster</code>.
+          <code>stator backup schedule change NAME</code> or <code>stator backup schedule remove NAME</code>.
         </p>
       )}
     </>

@@ -3,8 +3,9 @@ import { useState } from 'preact/hooks';
 import { call } from '../../api/client';
 import { useAction } from '../../api/useAction';
 import { TablePicker } from '../../tables/TablePicker';
-import { Alert, Button, Dialog, NumberField, RadioGroup, Select, TextField, toast } from '../../ui';
-import { NEW_SCHEDULE, scheduleDraftOf, scheduleRequest, shortensRetention, UNITS } from './scheduleDraft';
+import { Button, Dialog, NumberField, RadioGroup, Select, TextField, toast } from '../../ui';
+import { type ChangePreview, EarlyExpiries } from './EarlyExpiries';
+import { chosenTables, NEW_SCHEDULE, scheduleDraftOf, scheduleRequest, UNITS } from './scheduleDraft';
 import type { Duration, Schedule, ScheduleDraft } from './scheduleDraft';
 import '../../tables/tables.css';
 
@@ -40,15 +41,30 @@ export function ScheduleDialog(props: ScheduleDialogProps): JSX.Element {
   const [draft, setDraft] = useState<ScheduleDraft>(
     before ? scheduleDraftOf(before) : { ...NEW_SCHEDULE, scope: props.clusterReadOnly ? 'all' : 'cluster' },
   );
-  const set = (change: Partial<ScheduleDraft>) => setDraft((previous) => ({ ...previous, ...change }));
+  const [preview, setPreview] = useState<ChangePreview>();
+  const set = (change: Partial<ScheduleDraft>) => {
+    setDraft((previous) => ({ ...previous, ...change }));
+    setPreview(undefined);
+  };
   const save = useAction(async () => {
     // An empty list would mean all tables.
-    if (draft.scope === 'chosen' && draft.tables.length === 0) throw new Error('Add at least one table.');
-    await call(before ? 'schedules/change' : 'schedules/add', scheduleRequest(draft, before));
+    if (draft.scope === 'chosen' && chosenTables(draft).length === 0) {
+      throw new Error('Add at least one table.');
+    }
+    const request = scheduleRequest(draft, before);
+    if (before) {
+      const current = await call<ChangePreview>('schedules/preview', request);
+      if (current.backups.length > 0 && current.confirmation !== preview?.confirmation) {
+        setPreview(current);
+        return;
+      }
+      await call('schedules/change', { ...request, confirmation: preview?.confirmation });
+    } else {
+      await call('schedules/add', request);
+    }
     toast(`Saved the schedule ${draft.name}.`);
     props.onClose();
   });
-  const deletes = before && shortensRetention(draft, before);
   const scopes = SCOPES.map((scope) => ({
     ...scope,
     disabled: before
@@ -59,7 +75,8 @@ export function ScheduleDialog(props: ScheduleDialogProps): JSX.Element {
     <Dialog
       title={before ? `Edit schedule ${before.name}` : 'Create schedule'}
       wide
-      danger={deletes}
+      danger={preview !== undefined}
+      submitLabel={preview ? 'Save and delete backups' : 'Save'}
       busy={save.pending}
       error={save.error}
       onSubmit={save.run}
@@ -89,9 +106,7 @@ export function ScheduleDialog(props: ScheduleDialogProps): JSX.Element {
               <code>stator backup schedule add NAME --cluster</code>
             </p>
           )}
-          {draft.scope === 'chosen' && (
-            <ChosenTables value={draft.tables} onChange={(tables) => set({ tables })} />
-          )}
+          {draft.scope === 'chosen' && <ChosenTables draft={draft} onChange={set} />}
         </div>
         <div class="stack">
           <RadioGroup<ScheduleDraft['timing']>
@@ -127,9 +142,7 @@ export function ScheduleDialog(props: ScheduleDialogProps): JSX.Element {
           />
         </div>
       </div>
-      {deletes && (
-        <Alert tone="warning">This permanently deletes the backups that exceed the new limit.</Alert>
-      )}
+      {preview && <EarlyExpiries backups={preview.backups} />}
     </Dialog>
   );
 }
@@ -156,35 +169,31 @@ export function DeleteScheduleDialog({ name, onClose }: { name: string; onClose:
   );
 }
 
-function ChosenTables({
-  value,
-  onChange,
-}: {
-  value: string[];
-  onChange: (tables: string[]) => void;
-}): JSX.Element {
-  const [table, setTable] = useState('');
-  const add = () => {
-    onChange([...new Set([...value, table.trim()])]);
-    setTable('');
-  };
+interface ChosenTablesProps {
+  draft: ScheduleDraft;
+  onChange: (change: Partial<ScheduleDraft>) => void;
+}
+
+function ChosenTables({ draft, onChange }: ChosenTablesProps): JSX.Element {
+  const { tables, selectedTable } = draft;
+  const add = () => onChange({ tables: chosenTables(draft), selectedTable: '' });
   return (
     <>
       <div class="row end">
-        <TablePicker value={table} onChange={setTable} />
-        <Button icon="plus" disabled={table.trim() === ''} onClick={add}>
+        <TablePicker value={selectedTable} onChange={(table) => onChange({ selectedTable: table })} />
+        <Button icon="plus" disabled={selectedTable.trim() === ''} onClick={add}>
           Add table
         </Button>
       </div>
-      {value.length > 0 && (
+      {tables.length > 0 && (
         <div class="row">
-          {value.map((name) => (
+          {tables.map((name) => (
             <Button
               key={name}
               small
               icon="close"
               aria-label={`Remove ${name}`}
-              onClick={() => onChange(value.filter((other) => other !== name))}
+              onClick={() => onChange({ tables: tables.filter((other) => other !== name) })}
             >
               <span class="truncate">{name}</span>
             </Button>

@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  type Schedule,
-  type ScheduleDraft,
-  scheduleDraftOf,
-  scheduleRequest,
-  shortensRetention,
-} from './scheduleDraft';
+import { type Schedule, type ScheduleDraft, scheduleDraftOf, scheduleRequest } from './scheduleDraft';
 
 const SCHEDULE: Schedule = {
   name: 'nightly',
@@ -41,9 +35,7 @@ test('a change sends the timing only if it differs', () => {
   });
 });
 
-test('a new or lower limit shortens the retention', () => {
-  assert.equal(shortensRetention(edited({}), SCHEDULE), false);
-  assert.equal(shortensRetention(edited({ keepFor: { amount: 2, unit: 'minutes' } }), SCHEDULE), false);
-  assert.equal(shortensRetention(edited({ keepFor: { amount: 1, unit: 'minutes' } }), SCHEDULE), true);
-  assert.equal(shortensRetention(edited({ keepCount: 100 }), SCHEDULE), true);
+test('a table that is selected but not added is saved too', () => {
+  assert.deepEqual(request({ selectedTable: 'Songs' }), { ...UNCHANGED, tables: ['Orders', 'Songs'] });
+  assert.deepEqual(request({ selectedTable: 'Orders' }), UNCHANGED);
 });

@@ -32,6 +32,8 @@ export interface ScheduleDraft {
   name: string;
   scope: 'cluster' | 'all' | 'chosen';
   tables: string[];
+  /** The value of the table picker, or empty. */
+  selectedTable: string;
   timing: 'daily' | 'every';
   /** HH:MM in UTC. */
   daily: string;
@@ -44,6 +46,7 @@ export const NEW_SCHEDULE: ScheduleDraft = {
   name: '',
   scope: 'cluster',
   tables: [],
+  selectedTable: '',
   timing: 'daily',
   daily: '03:00',
   every: { amount: 6, unit: 'hours' },
@@ -63,6 +66,7 @@ export function scheduleDraftOf(schedule: Schedule): ScheduleDraft {
     name: schedule.name,
     scope: schedule.cluster ? 'cluster' : schedule.tables.length > 0 ? 'chosen' : 'all',
     tables: schedule.tables,
+    selectedTable: '',
     timing: daily ? 'daily' : 'every',
     daily: daily ?? NEW_SCHEDULE.daily,
     every: durationOf(schedule.periodMillis),
@@ -79,18 +83,17 @@ export function scheduleRequest(draft: ScheduleDraft, before?: Schedule): object
     name: draft.name,
     revision: before?.revision,
     cluster: draft.scope === 'cluster',
-    tables: draft.scope === 'chosen' ? draft.tables : [],
+    tables: draft.scope === 'chosen' ? chosenTables(draft) : [],
     keepCount: draft.keepCount,
     keepMillis: millisOf(draft.keepFor),
     ...(!unchanged && timing),
   };
 }
 
-/** Whether the change can delete backups that the schedule has kept so far. */
-export function shortensRetention(draft: ScheduleDraft, before: Schedule): boolean {
-  const shorter = (limit: number | undefined, old: number) =>
-    limit !== undefined && (old === 0 || limit < old);
-  return shorter(draft.keepCount, before.keepCount) || shorter(millisOf(draft.keepFor), before.keepMillis);
+/** Returns the chosen tables, including one that is selected but has not been added to the list. */
+export function chosenTables({ tables, selectedTable }: ScheduleDraft): string[] {
+  const selected = selectedTable.trim();
+  return selected === '' ? tables : [...new Set([...tables, selected])];
 }
 
 function timingOf(draft: ScheduleDraft): object {

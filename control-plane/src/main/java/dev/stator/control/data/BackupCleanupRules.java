@@ -2,6 +2,7 @@ package dev.stator.control.data;
 
 import static dev.stator.runtime.health.Finding.Check.BACKUPS;
 
+import dev.stator.coordination.tablebackup.ScheduleRetention;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
@@ -89,8 +90,7 @@ final class BackupCleanupRules {
     var found = new ArrayList<Finding>();
     for (var schedule : earlier) {
       var kept =
-          schedule
-              .withExpiresDeletedTables(true)
+          new ScheduleRetention(schedule.withExpiresDeletedTables(true))
               .expired(backups, image.clusterId(), deletedMillis, nowMillis);
       if (!kept.isEmpty()) {
         found.add(
@@ -102,7 +102,7 @@ final class BackupCleanupRules {
                     .toList(),
                 "Schedule %s is from an earlier release, so it keeps %s of deleted tables past its retention."
                     .formatted(schedule.name(), Figures.count(kept.size(), "backup")),
-                "Delete those that you do not need with 'stator backup delete'. To let them all expire, remove the schedule and add it again."));
+                "Delete those that you do not need with 'stator backup delete'. To let them all expire, run 'stator backup schedule change NAME --expire-deleted-tables'."));
       }
     }
     return List.copyOf(found);

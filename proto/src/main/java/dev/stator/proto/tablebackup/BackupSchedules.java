@@ -7,6 +7,7 @@ import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupSchedule;
+import dev.stator.model.tablebackup.BackupSchedule.Identity;
 import dev.stator.model.tablebackup.ScheduledRun;
 import dev.stator.proto.json.JsonText;
 import dev.stator.proto.json.JsonTree;
@@ -196,7 +197,8 @@ public final class BackupSchedules {
     return new Health(failures, overdue);
   }
 
-  private static String encode(BackupSchedule schedule) {
+  /** Returns the value of a schedule's property. */
+  public static String encode(BackupSchedule schedule) {
     return JsonText.object(out -> {
       out.writeStringField("name", schedule.name());
       out.writeArrayFieldStart("tables");
@@ -214,12 +216,18 @@ public final class BackupSchedules {
       if (schedule.expiresDeletedTables()) {
         out.writeBooleanField("expiresDeletedTables", true);
       }
+      var identity = schedule.identity();
+      if (!identity.equals(Identity.ofFirstRun(schedule.firstMillis()))) {
+        out.writeStringField("id", identity.id());
+        out.writeNumberField("namedSince", identity.namedSinceMillis());
+      }
     });
   }
 
   /** Reads the value of a schedule's property. */
   public static BackupSchedule decode(String text) {
     var tree = JsonTree.read(text);
+    String id = tree.text("id", "");
     return new BackupSchedule(
         tree.text("name", ""),
         tree.texts("tables"),
@@ -228,6 +236,9 @@ public final class BackupSchedules {
         (int) tree.number("keepCount"),
         tree.number("keepMillis"),
         tree.flag("cluster"),
-        tree.flag("expiresDeletedTables"));
+        tree.flag("expiresDeletedTables"),
+        id.isEmpty()
+            ? Identity.ofFirstRun(tree.number("first"))
+            : new Identity(id, tree.number("namedSince")));
   }
 }

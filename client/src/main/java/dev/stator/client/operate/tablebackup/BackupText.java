@@ -3,6 +3,7 @@ package dev.stator.client.operate.tablebackup;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
 import dev.stator.client.operate.admin.datajob.JobFollower;
+import dev.stator.coordination.tablebackup.ScheduleChange.EarlyExpiry;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.settings.Quantity;
@@ -65,7 +66,7 @@ final class BackupText {
             "Cluster",
             backup.clusterId() + (backup.clusterId().equals(clusterId) ? " (this one)" : "")));
     if (!backup.schedule().isEmpty()) {
-      rows.add(List.of("Schedule", backup.schedule()));
+      rows.add(List.of("Schedule", backup.scheduleName()));
     }
     return align(rows);
   }
@@ -108,6 +109,22 @@ final class BackupText {
                 time(schedule.asOf(nowMillis).runAfter(nowMillis)),
                 retention(schedule),
                 health(BackupSchedules.health(image, schedule, nowMillis))));
+  }
+
+  static String earlyExpiries(List<EarlyExpiry> expiries) {
+    return table(
+        "",
+        List.of("BACKUP", "TABLE", "CREATED", "DELETED AT"),
+        expiries,
+        each ->
+            List.of(
+                each.backupId(),
+                each.tableKey().isEmpty()
+                    ? BackupSchedules.WHOLE_CLUSTER
+                    : tableNames(List.of(each.tableKey()))
+                        + (each.tableDeleted() ? " (deleted)" : ""),
+                time(each.createdMillis()),
+                time(each.expiryMillis())));
   }
 
   private static String retention(BackupSchedule schedule) {

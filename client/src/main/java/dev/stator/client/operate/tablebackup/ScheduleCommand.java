@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
     description = "Manages schedules, which make backups regularly and delete old ones.",
     subcommands = {
       AddScheduleCommand.class,
+      ChangeScheduleCommand.class,
       ScheduleCommand.ListSchedules.class,
       ScheduleCommand.RemoveSchedule.class
     })
@@ -30,7 +31,7 @@ final class ScheduleCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Missing subcommand: add, list or remove.");
+        spec.commandLine(), "Missing subcommand: add, change, list or remove.");
   }
 
   static int print(BackupOptions options, ClusterImage image, List<BackupSchedule> schedules) {
@@ -59,7 +60,8 @@ final class ScheduleCommand implements Runnable {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a schedule. Its backups stay, and no longer expire.",
+      description =
+          "Removes a schedule. Its backups stay, and no longer expire, even if you use the name again.",
       footer = {"", "Example:", "  stator backup schedule remove nightly"})
   static final class RemoveSchedule implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The schedule's name.")

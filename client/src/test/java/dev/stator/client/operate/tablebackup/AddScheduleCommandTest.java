@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.tablebackup.BackupSchedule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,27 @@ class AddScheduleCommandTest {
             "a/b --every 1h --keep 1")) {
       assertEquals(2, assertThrows(CommandFailure.class, () -> parse(line), line).exitCode());
     }
+  }
+
+  @Test
+  void aChangeKeepsTheSettingsThatItDoesNotGive() {
+    var tables = List.of("0/r/Orders");
+    var before = new BackupSchedule("s", tables, 3 * HOUR, 24 * HOUR, 8, HOUR);
+    assertEquals(before, change(before, "s --daily 03:00"));
+    assertEquals(before, change(before, "s --every 24h"));
+    assertEquals(
+        new BackupSchedule("s", tables, 99 * HOUR + 1, HOUR, 8, 0),
+        change(before, "s --every 1h --keep-for none"));
+    assertEquals(
+        new BackupSchedule("s", List.of(), 3 * HOUR, 24 * HOUR, 0, HOUR)
+            .withExpiresDeletedTables(true),
+        change(before, "s --keep none --all-tables --expire-deleted-tables"));
+    assertThrows(CommandFailure.class, () -> change(before, "s --keep none --keep-for none"));
+  }
+
+  private static BackupSchedule change(BackupSchedule before, String line) {
+    return CommandLine.populateCommand(new ChangeScheduleCommand(), line.split(" "))
+        .changed(ClusterImage.EMPTY, before, 99 * HOUR + 1);
   }
 
   private static BackupSchedule parse(String line) {

@@ -2,12 +2,11 @@ package dev.stator.control.data.clusterbackup;
 
 import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.coordination.tablebackup.ClusterBackupRequests;
+import dev.stator.coordination.tablebackup.ScheduleRetention;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
-import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.error.RequestException;
-import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.model.tablebackup.ScheduledRun;
 import dev.stator.proto.tablebackup.BackupSchedules;
@@ -63,7 +62,9 @@ final class ClusterSchedulePlanner {
       return null;
     }
     try {
-      var submission = ClusterBackupRequests.create(image, schedule.name(), time.latestMillis());
+      var submission =
+          ClusterBackupRequests.create(
+              image, schedule.label(image.clusterVersion()), time.latestMillis());
       var changes = new ArrayList<>(submission.changes());
       changes.add(
           BackupSchedules.putClusterRun(
@@ -104,52 +105,24 @@ final class ClusterSchedulePlanner {
         List.of(BackupSchedules.putClusterRun(image, schedule, run.failed(why))));
   }
 
-  /**
-   * Deletes the oldest expired backup. The newest one stays, and so does the newest that has all
-   * tables. A backup with a future date neither expires nor displaces another. A damaged one
-   * displaces none.
-   */
+  /** Deletes the oldest expired backup. */
   private static @Nullable Step retention(
       ClusterImage image, BackupSchedule schedule, ClusterTime time) {
-    var backups =
-        ClusterBackupRecords.own(image).stream()
-            .filter(backup ->
-                backup.schedule().equals(schedule.name())
-                    && !time.isInFuture(retentionStartMillis(backup)))
-            .toList();
-    if (backups.isEmpty()) {
-      return null;
-    }
-    var kept =
-        Stream.concat(
-                backups.reversed().stream().filter(backup -> !backup.damaged()).limit(1),
-                backups.reversed().stream()
-                    .filter(backup -> backup.complete() && !backup.damaged())
-                    .limit(1))
-            .distinct()
-            .toList();
-    for (int i = 0; i < backups.size(); i++) {
-      var backup = backups.get(i);
-      long newer = backups.stream().skip(i + 1).filter(each -> !each.damaged()).count();
-      boolean tooMany = schedule.keepCount() > 0 && newer >= schedule.keepCount();
-      boolean tooOld =
-          schedule.keepMillis() > 0
-              && time.earliestMillis() - retentionStartMillis(backup) > schedule.keepMillis();
-      if ((tooMany || tooOld)
-          && newer > 0
-          && !kept.contains(backup)
+    var retention = new ScheduleRetention(schedule);
+    var backups = retention.clusterBackups(image, time::isInFuture);
+    for (var ranked : backups.reversed()) {
+      var backup = ranked.backup();
+      if (retention.isExpired(ranked, time.earliestMillis(), 0)
           && !ClusterBackupRequests.isBeingRead(image, backup)) {
         var changes = new ArrayList<>(List.of(ClusterBackupRequests.delete(image, backup)));
         // Someone may be deleting the backups that would make this one unnecessary.
-        kept.forEach(each -> changes.add(ClusterBackupRecords.put(image, each)));
+        backups.stream()
+            .filter(each -> each.needed() && !each.backup().damaged())
+            .forEach(each -> changes.add(ClusterBackupRecords.put(image, each.backup())));
         return step(image, schedule, "deleted the expired cluster backup " + backup.id(), changes);
       }
     }
     return null;
-  }
-
-  private static long retentionStartMillis(ClusterBackup backup) {
-    return Math.max(backup.createdMillis(), BackupArn.createdMillis(backup.id()));
   }
 
   private static Step step(

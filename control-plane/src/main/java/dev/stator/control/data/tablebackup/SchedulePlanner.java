@@ -2,6 +2,7 @@ package dev.stator.control.data.tablebackup;
 
 import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.coordination.tablebackup.BackupRequests;
+import dev.stator.coordination.tablebackup.ScheduleRetention;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
@@ -140,7 +141,12 @@ final class SchedulePlanner {
     try {
       var submission =
           BackupRequests.create(
-              image, table, name, schedule.name(), nowMillis, time.latestMillis());
+              image,
+              table,
+              name,
+              schedule.label(image.clusterVersion()),
+              nowMillis,
+              time.latestMillis());
       var run = last.started(dueMillis, nowMillis, submission.job().id());
       var changes = new ArrayList<>(submission.changes());
       changes.add(BackupSchedules.putRun(image, schedule, table, run));
@@ -182,7 +188,8 @@ final class SchedulePlanner {
   private void planRetention(
       BackupSchedule schedule, List<BackupRecord> backups, Map<String, Long> deletedMillis) {
     for (var backup :
-        schedule.expired(backups, image.clusterId(), deletedMillis, time.earliestMillis())) {
+        new ScheduleRetention(schedule)
+            .expired(backups, image.clusterId(), deletedMillis, time.earliestMillis())) {
       if (!BackupRequests.isBeingRead(image, backup, time.earliestMillis())) {
         var changes = new ArrayList<>(List.of(BackupRequests.delete(image, backup, nowMillis)));
         // Someone may be deleting the newest backup, which would make this the last one.

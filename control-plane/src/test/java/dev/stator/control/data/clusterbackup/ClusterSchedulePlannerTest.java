@@ -10,6 +10,7 @@ import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.control.data.BackupAgeRules;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.coordination.tablebackup.ClusterBackupRequests;
+import dev.stator.coordination.tablebackup.ScheduleChange;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
@@ -50,6 +51,32 @@ class ClusterSchedulePlannerTest {
     assertEquals(11 * DAY, ClusterBackupRecords.own(image).getFirst().createdMillis());
     assertTrue(ClusterBackupRecords.available(image).contains(foreign));
     assertTrue(image.propertySet().heapBytes(PropertyFamily.CLUSTER_BACKUPS) < 25_000);
+  }
+
+  @Test
+  void aScheduleWithAReusedNameDeletesAndNamesOnlyItsOwnBackups() {
+    schedule(9, 0);
+    run(DAY, 0);
+    image = image.withClusterVersion(BackupSchedule.ID_SINCE_VERSION);
+    run(2 * DAY, 0);
+    change(List.of(PropertyChange.remove(BackupSchedule.PREFIX + "nightly")));
+    var reused =
+        ScheduleChange.added(image, new BackupSchedule("nightly", List.of(), DAY, DAY, 2, 0, true));
+    change(List.of(BackupSchedules.add(reused)));
+    for (int day = 3; day <= 5; day++) {
+      run(day * DAY, 0);
+    }
+    assertEquals(
+        List.of(DAY, 2 * DAY, 4 * DAY, 5 * DAY),
+        ClusterBackupRecords.own(image).stream().map(ClusterBackup::createdMillis).toList());
+
+    var lower = new BackupSchedule("nightly", List.of(), DAY, DAY, 1, 0, true);
+    assertEquals(
+        List.of(List.of(4 * DAY, 5 * DAY), List.of(5 * DAY, 6 * DAY)),
+        new ScheduleChange(image, reused, lower, 5 * DAY)
+            .earlyExpiries().stream()
+                .map(each -> List.of(each.createdMillis(), each.expiryMillis()))
+                .toList());
   }
 
   @Test
@@ -203,18 +230,25 @@ class ClusterSchedulePlannerTest {
   private void run(long millis, int failedTables) {
     plan(millis);
     var job = ClusterBackupRequests.runningBackup(image);
+    String label = job.attribute(ClusterBackupRecords.SCHEDULE);
     change(
         List.of(
             job.end(null, millis).replacing(image),
-            ClusterBackupRecords.put(image, backup(job.id(), "cluster", millis, failedTables))));
+            ClusterBackupRecords.put(
+                image, backup(job.id(), "cluster", label, millis, failedTables))));
     plan(millis);
   }
 
   private static ClusterBackup backup(String id, String clusterId, long millis, int failedTables) {
+    return backup(id, clusterId, "nightly", millis, failedTables);
+  }
+
+  private static ClusterBackup backup(
+      String id, String clusterId, String schedule, long millis, int failedTables) {
     return new ClusterBackup(
         id,
         clusterId,
-        "nightly",
+        schedule,
         millis,
         10_000,
         1L << 40,

@@ -2,12 +2,17 @@ package dev.stator.control.data.tablebackup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.coordination.tablebackup.BackupRequests;
+import dev.stator.coordination.tablebackup.ScheduleChange;
+import dev.stator.coordination.tablebackup.ScheduleChange.EarlyExpiry;
+import dev.stator.coordination.tablebackup.ScheduleRetention;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.model.error.RequestException;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupRecords;
@@ -18,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -116,12 +122,12 @@ class SchedulePlannerTest {
     run(retry, null);
     assertEquals(List.of(HOUR, retry), times());
 
-    var schedule = BackupSchedules.all(cluster.image()).getFirst();
+    var retention = new ScheduleRetention(BackupSchedules.all(cluster.image()).getFirst());
     var oldest = cluster.available().getFirst();
-    assertEquals(List.of(), schedule.expired(List.of(oldest, damaged), "cluster", Map.of(), YEAR));
+    assertEquals(List.of(), retention.expired(List.of(oldest, damaged), "cluster", Map.of(), YEAR));
     assertEquals(
         List.of(damaged, oldest),
-        schedule.expired(
+        retention.expired(
             List.of(oldest, damaged, cluster.available().getLast()), "cluster", Map.of(), YEAR));
   }
 
@@ -225,11 +231,11 @@ class SchedulePlannerTest {
     run(YEAR, null);
 
     assertEquals(
-        List.of("earlier"), cluster.available().stream().map(BackupRecord::schedule).toList());
+        List.of("earlier"), cluster.available().stream().map(BackupRecord::scheduleName).toList());
   }
 
   @Test
-  void aScheduleWithAReusedNameKeepsTheLastBackupOfATableThatItDoesNotList() {
+  void aScheduleKeepsTheLastBackupOfADeletedTableThatItNoLongerLists() {
     add(List.of("a"), 1, 0);
     run(HOUR, null);
     deleteTable();
@@ -243,6 +249,157 @@ class SchedulePlannerTest {
 
     assertEquals(List.of(HOUR), times());
     assertEquals(Map.of(), DeletedTables.all(cluster.image()));
+  }
+
+  @Test
+  void aScheduleWithAReusedNameDeletesNoBackupOfTheRemovedOne() {
+    var removed = add(List.of("a"), 4, 0);
+    for (int hour = 1; hour <= 3; hour++) {
+      run(hour * HOUR, null);
+    }
+    assertTrue(cluster.change(List.of(PropertyChange.remove(removed.key()))));
+    var reused =
+        new BackupSchedule("hourly", List.of(FakeProperties.tableKey("a")), 4 * HOUR, HOUR, 1, 0);
+    assertTrue(cluster.change(List.of(BackupSchedules.add(reused))));
+
+    run(4 * HOUR, null);
+    run(5 * HOUR, null);
+
+    assertEquals(List.of(HOUR, 2 * HOUR, 3 * HOUR, 5 * HOUR), times());
+  }
+
+  /** A metadata restore brings back a schedule after a later one has used its name. */
+  @Test
+  void schedulesWithTheSameNameAndTimesDeleteOnlyTheirOwnBackups() {
+    var first = addNew(1);
+    run(HOUR, null);
+    remove(first);
+    var second = addNew(2);
+    for (int hour = 2; hour <= 4; hour++) {
+      run(hour * HOUR, null);
+    }
+    assertEquals(List.of(HOUR, 3 * HOUR, 4 * HOUR), times());
+
+    remove(second);
+    assertTrue(cluster.change(List.of(BackupSchedules.add(first))));
+    run(5 * HOUR, null);
+    assertEquals(List.of(3 * HOUR, 4 * HOUR, 5 * HOUR), times());
+  }
+
+  @Test
+  void aScheduleOfAnEarlierReleaseKeepsExpiringItsBackupsAfterAChangeOfItsTimes() {
+    cluster.setClusterVersion(5);
+    cluster.request("a", "hourly", HOUR - 1);
+    var schedule = add(List.of("a"), 2, 0);
+    run(HOUR, null);
+    run(2 * HOUR, null);
+    assertEquals("hourly", cluster.available().getLast().schedule());
+
+    cluster.setClusterVersion(6);
+    apply(change(schedule, 3 * HOUR, 2 * HOUR, 2, 0, 3 * HOUR));
+    run(3 * HOUR, null);
+    run(5 * HOUR, null);
+    run(7 * HOUR, null);
+    assertEquals(List.of(HOUR - 1, 5 * HOUR, 7 * HOUR), times());
+  }
+
+  @Test
+  void beforeFinalizationANameWithBackupsCannotBeReused() {
+    cluster.setClusterVersion(5);
+    var schedule = addNew(1);
+    run(HOUR, null);
+    run(2 * HOUR, null);
+    assertEquals(List.of(2 * HOUR), times());
+    remove(schedule);
+    assertThrows(RequestException.class, () -> addNew(1));
+
+    cluster.setClusterVersion(6);
+    addNew(1);
+    run(3 * HOUR, null);
+    assertEquals(List.of(2 * HOUR, 3 * HOUR), times());
+  }
+
+  @Test
+  void aLowerLimitNamesEachBackupWithTheTimeAtWhichItIsDeleted() {
+    var schedule = addNew(3);
+    for (int hour = 1; hour <= 3; hour++) {
+      run(hour * HOUR, null);
+    }
+    long now = 3 * HOUR + 1;
+    assertEquals(Map.of(), expiries(change(schedule, HOUR, HOUR, 4, 0, now)));
+    assertEquals(Map.of(), expiries(change(schedule, HOUR, HOUR, 3, 9 * HOUR, now)));
+    var lower = change(schedule, HOUR, HOUR, 2, 0, now);
+    assertEquals(Map.of(HOUR, now, 2 * HOUR, 4 * HOUR, 3 * HOUR, 5 * HOUR), expiries(lower));
+    assertThrows(RequestException.class, () -> lower.confirmedBy(null));
+    String other = change(schedule, HOUR, HOUR, 1, 0, now).confirmation();
+    assertThrows(RequestException.class, () -> lower.confirmedBy(other));
+
+    apply(lower);
+    run(now, null);
+    run(4 * HOUR - 1, null);
+    assertEquals(List.of(2 * HOUR, 3 * HOUR), times());
+    run(4 * HOUR, null);
+    assertEquals(List.of(3 * HOUR, 4 * HOUR), times());
+  }
+
+  @Test
+  void aShorterIntervalNamesTheBackupsThatItsRunsDisplace() {
+    var schedule = addNew(2);
+    run(HOUR, null);
+    run(2 * HOUR, null);
+    long now = 2 * HOUR + 1;
+    assertEquals(
+        Map.of(HOUR, now, 2 * HOUR, now + 1_000),
+        expiries(change(schedule, now, 1_000, 2, 0, now)));
+  }
+
+  @Test
+  void aShorterIntervalNamesTheLastBackupOfADeletedTable() {
+    var schedule = addNew(1);
+    run(HOUR, null);
+    long now = HOUR + 10;
+    String whileItExisted = change(schedule, now, 1_000, 1, 0, now).confirmation();
+    deleteTable();
+    run(HOUR + 5, null);
+
+    var shorter = change(schedule, now, 1_000, 1, 0, now);
+    assertEquals(Map.of(HOUR, HOUR + 1_005), expiries(shorter));
+    assertThrows(RequestException.class, () -> shorter.confirmedBy(whileItExisted));
+    apply(shorter);
+    run(HOUR + 1_004, null);
+    assertEquals(List.of(HOUR), times());
+    run(HOUR + 1_005, null);
+    assertEquals(List.of(), times());
+  }
+
+  @Test
+  void coveringADeletedTableAgainNamesItsLastBackup() {
+    var schedule = addNew(1);
+    run(HOUR, null);
+    var other =
+        new BackupSchedule("hourly", List.of(FakeProperties.tableKey("b")), HOUR, HOUR, 1, 0);
+    var narrower =
+        new ScheduleChange(cluster.image(), schedule, other.withExpiresDeletedTables(true), HOUR);
+    assertEquals(Map.of(), expiries(narrower));
+    apply(narrower);
+    deleteTable();
+    run(YEAR, null);
+
+    var wider = new ScheduleChange(cluster.image(), narrower.schedule(), schedule, YEAR);
+    assertEquals(Map.of(HOUR, YEAR + HOUR), expiries(wider));
+  }
+
+  @Test
+  void aChangeDoesNotOverwriteOneThatItsAuthorHasNotSeen() {
+    var seen = addNew(1);
+    var late = change(seen, HOUR, HOUR, 2, 0, HOUR);
+    apply(change(seen, HOUR, HOUR, 9, 0, HOUR));
+    assertFalse(cluster.change(List.of(late.confirmedBy(null))));
+    assertThrows(RequestException.class, () -> change(seen, HOUR, HOUR, 2, 0, HOUR));
+
+    remove(seen);
+    addNew(1);
+    assertThrows(RequestException.class, () -> change(seen, HOUR, HOUR, 2, 0, HOUR));
   }
 
   @Test
@@ -280,6 +437,43 @@ class SchedulePlannerTest {
     cluster.setTables(new FakeProperties("cluster", "a"));
     run(YEAR, new DataJob.Failure("Code", "The store is full."));
     assertEquals(List.of(HOUR), times());
+  }
+
+  /** Adds a schedule of the table "a" as the command does. */
+  private BackupSchedule addNew(int keepCount) {
+    var tables = List.of(FakeProperties.tableKey("a"));
+    var added =
+        ScheduleChange.added(
+            cluster.image(), new BackupSchedule("hourly", tables, HOUR, HOUR, keepCount, 0));
+    assertTrue(cluster.change(List.of(BackupSchedules.add(added))));
+    return added;
+  }
+
+  private void remove(BackupSchedule schedule) {
+    assertTrue(cluster.change(List.of(PropertyChange.remove(schedule.key()))));
+  }
+
+  private ScheduleChange change(
+      BackupSchedule before,
+      long first,
+      long period,
+      int keepCount,
+      long keepMillis,
+      long nowMillis) {
+    var after =
+        new BackupSchedule(before.name(), before.tables(), first, period, keepCount, keepMillis)
+            .withExpiresDeletedTables(before.expiresDeletedTables());
+    return new ScheduleChange(cluster.image(), before, after, nowMillis);
+  }
+
+  private void apply(ScheduleChange change) {
+    assertTrue(cluster.change(List.of(change.confirmedBy(change.confirmation()))));
+  }
+
+  /** Returns the times of the deletions by the times of the backups. */
+  private static Map<Long, Long> expiries(ScheduleChange change) {
+    return change.earlyExpiries().stream()
+        .collect(Collectors.toMap(EarlyExpiry::createdMillis, EarlyExpiry::expiryMillis));
   }
 
   private void addExpiring(int keepCount, long keepMillis) {

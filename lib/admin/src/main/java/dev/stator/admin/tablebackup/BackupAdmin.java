@@ -4,6 +4,7 @@ import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.coordination.tablebackup.ClusterBackupRequests;
+import dev.stator.coordination.tablebackup.ScheduleChange;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
@@ -187,45 +188,51 @@ public final class BackupAdmin {
       if (image.properties().containsKey(schedule.key())) {
         throw new AdminException(
             "The schedule " + schedule.name() + " exists.",
-            "Remove it first, or use another name.");
+            "Change it with 'stator backup schedule change', or use another name.");
       }
       if (BackupSchedules.all(image).size() >= SCHEDULES_MAX) {
         throw new AdminException(
             "There is a limit of " + SCHEDULES_MAX + " schedules.",
             "One schedule can cover many tables.");
       }
-      var added = schedule.withExpiresDeletedTables(!schedule.cluster());
+      var added = ScheduleChange.added(image, schedule);
       return new Edit<>(List.of(BackupSchedules.add(added)), added);
     });
   }
 
+  public static BackupSchedule schedule(ClusterImage image, String name) {
+    return BackupSchedules.all(image).stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .orElseThrow(() ->
+            new AdminException(
+                "There is no schedule " + name + ".",
+                "Run 'stator backup schedule list' for the names."));
+  }
+
+  /** Returns what {@link #replace} would do. */
+  public ScheduleChange preview(BackupSchedule expected, BackupSchedule changed) {
+    return decide(
+        image -> new ScheduleChange(image, expected, changed, clock.millis()), admin.image());
+  }
+
   /**
-   * Replaces a schedule by one with the same name, unless it has changed since it was read. The
-   * rule for deleted tables stays as it was.
+   * Replaces a schedule by one with the same name, unless it has changed since it was read.
+   *
+   * @param confirmation that of the {@link #preview}. It is needed if the change deletes backups.
    */
-  public BackupSchedule replace(BackupSchedule expected, BackupSchedule changed) {
+  public BackupSchedule replace(
+      BackupSchedule expected, BackupSchedule changed, @Nullable String confirmation) {
     return update(image -> {
-      if (!BackupSchedules.all(image).contains(expected)) {
-        throw new AdminException(
-            "The schedule " + expected.name() + " was changed or removed in the meantime.",
-            "Look at it again.");
-      }
-      var stored = changed.withExpiresDeletedTables(expected.expiresDeletedTables());
-      return new Edit<>(List.of(BackupSchedules.replace(image, stored)), stored);
+      var change = new ScheduleChange(image, expected, changed, clock.millis());
+      return new Edit<>(List.of(change.confirmedBy(confirmation)), change.schedule());
     });
   }
 
   /** Removes a schedule and keeps its backups. */
   public BackupSchedule removeSchedule(String name) {
     return update(image -> {
-      var schedule =
-          BackupSchedules.all(image).stream()
-              .filter(each -> each.name().equals(name))
-              .findFirst()
-              .orElseThrow(() ->
-                  new AdminException(
-                      "There is no schedule " + name + ".",
-                      "Run 'stator backup schedule list' for the names."));
+      var schedule = schedule(image, name);
       return new Edit<>(List.of(PropertyChange.remove(schedule.key())), schedule);
     });
   }
@@ -253,7 +260,7 @@ public final class BackupAdmin {
     throw new AdminException("Other requests keep changing the same record.", "Try again.");
   }
 
-  private static <R> Edit<R> decide(Function<ClusterImage, Edit<R>> editor, ClusterImage image) {
+  private static <R> R decide(Function<ClusterImage, R> editor, ClusterImage image) {
     try {
       return editor.apply(image);
     } catch (RequestException e) {

@@ -86,7 +86,7 @@ public final class BackupJson {
     json.writeNumberField("bytes", backup.size().bytes());
     json.writeBooleanField("counted", backup.hasSize());
     json.writeStringField("clusterId", backup.clusterId());
-    json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.schedule());
+    json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.scheduleName());
     var check = backup.check();
     time(json, "verified", check.verifiedMillis());
     json.writeStringField("problem", check.problem().isEmpty() ? null : check.problem());

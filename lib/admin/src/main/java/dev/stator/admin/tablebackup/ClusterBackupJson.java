@@ -24,7 +24,7 @@ public final class ClusterBackupJson {
   static void members(JsonGenerator json, ClusterBackup backup) throws IOException {
     json.writeStringField("id", backup.id());
     json.writeStringField("clusterId", backup.clusterId());
-    json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.schedule());
+    json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.scheduleName());
     BackupJson.time(json, "created", backup.createdMillis());
     json.writeNumberField("tables", backup.tables());
     json.writeNumberField("items", backup.items());

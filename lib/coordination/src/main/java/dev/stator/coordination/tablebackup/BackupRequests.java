@@ -64,7 +64,7 @@ public final class BackupRequests {
   private BackupRequests() {}
 
   /**
-   * @param schedule the name of the schedule that makes the request, or empty
+   * @param schedule the label of the schedule that makes the request, or empty
    */
   public static Submission create(
       ClusterImage image, TableRecord table, String name, String schedule, long nowMillis) {

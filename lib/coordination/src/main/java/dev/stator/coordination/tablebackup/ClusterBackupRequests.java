@@ -25,7 +25,7 @@ public final class ClusterBackupRequests {
   private ClusterBackupRequests() {}
 
   /**
-   * @param schedule the name of the schedule that makes the request, or empty
+   * @param schedule the label of the schedule that makes the request, or empty
    */
   public static BackupRequests.Submission create(
       ClusterImage image, String schedule, long nowMillis) {

@@ -1,6 +1,7 @@
 package dev.stator.model.clusterbackup;
 
 import dev.stator.model.tablebackup.BackupRecord;
+import dev.stator.model.tablebackup.BackupSchedule;
 import java.util.List;
 
 /**
@@ -8,7 +9,7 @@ import java.util.List;
  * everything about single tables is in the object store.
  *
  * @param id the ID of the job that made it
- * @param schedule the schedule that made it, or empty
+ * @param schedule the {@link BackupSchedule#label} of the schedule that made it, or empty
  * @param createdMillis the time of the cut
  * @param tables the number of tables whose items it has
  * @param failedTables the number of tables that could not be copied
@@ -61,6 +62,10 @@ public record ClusterBackup(
 
   public ClusterBackup with(BackupRecord.Check result) {
     return with(deleting, result);
+  }
+
+  public String scheduleName() {
+    return BackupSchedule.nameIn(schedule);
   }
 
   public String key() {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiryMillis when a SYSTEM backup expires; 0 for others
  * @param clusterId the cluster that created the backup
- * @param schedule the name of the schedule that created the backup, or empty
+ * @param schedule the {@link BackupSchedule#label} of the schedule that created it, or empty
  * @param counted whether the items of a SYSTEM backup have been counted. Until then, its size is
  *     that of the archive's last base.
  */
@@ -150,6 +150,10 @@ public record BackupRecord(
         Status.AVAILABLE,
         size,
         Pins.NONE);
+  }
+
+  public String scheduleName() {
+    return BackupSchedule.nameIn(schedule);
   }
 
   public BackupArn arn() {

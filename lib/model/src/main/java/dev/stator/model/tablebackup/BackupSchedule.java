@@ -3,11 +3,8 @@ package dev.stator.model.tablebackup;
 import dev.stator.model.cluster.ClusterImage;
 import java.time.Duration;
 import java.time.LocalTime;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.UUID;
 
 /**
  * When to back up which tables, and how long to keep the backups. Stored in the cluster property
@@ -20,6 +17,7 @@ import java.util.Map;
  * @param cluster whether each run makes one cluster backup instead of a backup of each table
  * @param expiresDeletedTables whether retention also removes the last backups of deleted tables. It
  *     is false for a schedule that a release before 0.5.0 added.
+ * @param identity stays the same when the schedule is changed
  */
 public record BackupSchedule(
     String name,
@@ -29,7 +27,11 @@ public record BackupSchedule(
     int keepCount,
     long keepMillis,
     boolean cluster,
-    boolean expiresDeletedTables) {
+    boolean expiresDeletedTables,
+    Identity identity) {
+  /** The first cluster version in which backups record the ID of their schedule. */
+  public static final int ID_SINCE_VERSION = 6;
+
   /** Starts the property key of every schedule. */
   public static final String PREFIX = "backup-schedule/";
 
@@ -40,6 +42,28 @@ public record BackupSchedule(
   private static final long FIRST_DELAY_MILLIS_MAX = Duration.ofHours(25).toMillis();
 
   private static final long GRACE_MILLIS_MAX = Duration.ofHours(6).toMillis();
+
+  private static final String ID_SEPARATOR = "/";
+
+  /**
+   * Tells a schedule from earlier and later ones with the same name.
+   *
+   * @param namedSinceMillis from this time on, backups that record only the name are also its own
+   */
+  public record Identity(String id, long namedSinceMillis) {
+    /** Returns the identity of a new schedule, whose backups will all record its ID. */
+    public static Identity unique() {
+      return new Identity(UUID.randomUUID().toString().substring(0, 13), Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the identity of a schedule that was stored without one. Backups from before its first
+     * run may be those of a removed schedule.
+     */
+    public static Identity ofFirstRun(long firstMillis) {
+      return new Identity(Long.toHexString(firstMillis), firstMillis);
+    }
+  }
 
   public BackupSchedule {
     tables = List.copyOf(tables);
@@ -57,7 +81,16 @@ public record BackupSchedule(
       int keepCount,
       long keepMillis,
       boolean cluster) {
-    this(name, tables, firstMillis, periodMillis, keepCount, keepMillis, cluster, false);
+    this(
+        name,
+        tables,
+        firstMillis,
+        periodMillis,
+        keepCount,
+        keepMillis,
+        cluster,
+        false,
+        Identity.ofFirstRun(firstMillis));
   }
 
   /** Creates a schedule that backs up each table on its own. */
@@ -73,17 +106,48 @@ public record BackupSchedule(
 
   public BackupSchedule withExpiresDeletedTables(boolean expires) {
     return new BackupSchedule(
-        name, tables, firstMillis, periodMillis, keepCount, keepMillis, cluster, expires);
+        name, tables, firstMillis, periodMillis, keepCount, keepMillis, cluster, expires, identity);
+  }
+
+  public BackupSchedule with(Identity other) {
+    return new BackupSchedule(
+        name,
+        tables,
+        firstMillis,
+        periodMillis,
+        keepCount,
+        keepMillis,
+        cluster,
+        expiresDeletedTables,
+        other);
+  }
+
+  /** Returns what a new backup records as its schedule: NAME/ID, or NAME before finalization. */
+  public String label(int clusterVersion) {
+    return clusterVersion >= ID_SINCE_VERSION ? name + ID_SEPARATOR + identity.id() : name;
+  }
+
+  /** Returns the schedule's name in a {@link #label}. */
+  public static String nameIn(String label) {
+    return label.split(ID_SEPARATOR, -1)[0];
+  }
+
+  /** Whether this schedule made a backup with this {@link #label}, ID and creation time. */
+  public boolean made(String label, String backupId, long createdMillis) {
+    return label.equals(name)
+        ? retentionStartMillis(backupId, createdMillis) >= identity.namedSinceMillis()
+        : label.equals(label(ID_SINCE_VERSION));
   }
 
   /** Whether this schedule made a backup in a cluster. */
   public boolean owns(BackupRecord backup, String clusterId) {
-    return backup.schedule().equals(name) && backup.clusterId().equals(clusterId);
+    return backup.clusterId().equals(clusterId)
+        && made(backup.schedule(), backup.id(), backup.createdMillis());
   }
 
   /**
-   * Whether a backup may expire as the last one of a deleted table. A removed schedule of the same
-   * name can have left backups of other tables.
+   * Whether a backup may expire as the last one of a deleted table. It may not if the schedule no
+   * longer lists the table.
    */
   public boolean expiresAfterDeletion(BackupRecord backup) {
     var table = backup.table();
@@ -125,7 +189,8 @@ public record BackupSchedule(
         keepCount,
         keepMillis,
         cluster,
-        expiresDeletedTables);
+        expiresDeletedTables,
+        identity);
   }
 
   /** Returns the time of the first run after {@code millis}. */
@@ -146,52 +211,10 @@ public record BackupSchedule(
   }
 
   /**
-   * Returns the backups that retention removes. Only complete backups that this schedule made in
-   * this cluster count, and the newest one of each existing table always stays. A backup with a
-   * future date neither expires nor displaces another. A damaged one displaces none, and expires
-   * only after a newer intact one exists.
-   *
-   * <p>For a deleted table, each period since the deletion counts as a newer backup, and the age of
-   * the newest backup counts from the deletion. That backup therefore stays for the whole
-   * retention, however old it was.
-   *
-   * @param deletedMillis when each deleted table was found to be gone, by UUID
+   * Returns the time from which the age of a backup counts. The ID has the later time if the backup
+   * was made just after the clocks had jumped back.
    */
-  public List<BackupRecord> expired(
-      List<BackupRecord> backups,
-      String clusterId,
-      Map<String, Long> deletedMillis,
-      long nowMillis) {
-    var newestFirst =
-        backups.stream()
-            .filter(backup -> owns(backup, clusterId))
-            .filter(BackupRecord::isStored)
-            .filter(backup -> retentionStartMillis(backup) <= nowMillis + CLOCK_TOLERANCE_MILLIS)
-            .sorted(Comparator.comparing(BackupRecord::id).reversed())
-            .toList();
-    var seenByTable = new HashMap<String, Integer>();
-    var expired = new ArrayList<BackupRecord>();
-    for (var backup : newestFirst) {
-      String table = backup.table().tableUuid();
-      int rank = seenByTable.getOrDefault(table, 0) + 1;
-      if (backup.status() == BackupRecord.Status.AVAILABLE) {
-        seenByTable.put(table, rank);
-      }
-      Long deleted = expiresAfterDeletion(backup) ? deletedMillis.get(table) : null;
-      long missedRuns = deleted == null ? 0 : Math.max(0, nowMillis - deleted) / periodMillis;
-      long startMillis =
-          Math.max(retentionStartMillis(backup), deleted != null && rank == 1 ? deleted : 0);
-      boolean tooMany = keepCount > 0 && rank + missedRuns > keepCount;
-      boolean tooOld = keepMillis > 0 && nowMillis - startMillis > keepMillis;
-      if ((rank > 1 || deleted != null) && (tooMany || tooOld)) {
-        expired.add(backup);
-      }
-    }
-    return expired;
-  }
-
-  /** The ID has the later time if the backup was made just after the clocks had jumped back. */
-  private static long retentionStartMillis(BackupRecord backup) {
-    return Math.max(backup.createdMillis(), BackupArn.createdMillis(backup.id()));
+  public static long retentionStartMillis(String backupId, long createdMillis) {
+    return Math.max(createdMillis, BackupArn.createdMillis(backupId));
   }
 }

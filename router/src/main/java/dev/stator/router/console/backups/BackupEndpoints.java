@@ -47,6 +47,7 @@ public final class BackupEndpoints {
         ConsoleEndpoint.readAsUser("backups/counts", endpoints::itemCounts),
         ConsoleEndpoint.read("schedules/list", _ -> endpoints.list()),
         ConsoleEndpoint.read("schedules/runs", endpoints::runs),
+        ConsoleEndpoint.read("schedules/preview", endpoints::preview),
         ConsoleEndpoint.change("schedules/add", manage, endpoints::add),
         ConsoleEndpoint.change("schedules/change", manage, endpoints::change),
         ConsoleEndpoint.change("schedules/remove", manage, endpoints::remove),
@@ -96,15 +97,26 @@ public final class BackupEndpoints {
     return ConsoleJson.empty();
   }
 
+  private JsonOutput preview(ConsoleCall call) {
+    var before = existing(call);
+    requireRevision(call, before);
+    var changed = ScheduleInput.read(call.body(), before, services.image(), labels, nowMillis());
+    return ConsoleJson.of(ScheduleChangeView.of(admin.preview(before, changed), labels));
+  }
+
   private JsonOutput change(ConsoleCall call) {
     var before = existing(call);
     var changed = read(call, before);
-    if (!call.body().text("revision").equals(ScheduleView.revision(before))) {
+    requireRevision(call, before);
+    admin.replace(before, changed, call.body().optionalText("confirmation"));
+    return ConsoleJson.empty();
+  }
+
+  private static void requireRevision(ConsoleCall call, BackupSchedule schedule) {
+    if (!call.body().text("revision").equals(ScheduleView.revision(schedule))) {
       throw ConsoleException.refused(
           "Someone else has changed this schedule. Close the dialog and open it again.");
     }
-    admin.replace(before, changed);
-    return ConsoleJson.empty();
   }
 
   private JsonOutput remove(ConsoleCall call) {
@@ -134,7 +146,7 @@ public final class BackupEndpoints {
   private void requireWritable(BackupSchedule schedule) {
     if (schedule.cluster() && clusterReadOnly()) {
       throw ConsoleException.refused(
-          "A schedule of cluster backups needs an administrator's certificate. Use 'stator backup schedule add NAME --cluster' or 'stator backup schedule remove NAME'.");
+          "A schedule of cluster backups needs an administrator's certificate. Use 'stator backup schedule add NAME --cluster', or the commands 'change' and 'remove'.");
     }
   }
 

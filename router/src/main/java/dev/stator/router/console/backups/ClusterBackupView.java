@@ -24,7 +24,7 @@ record ClusterBackupView(
         backup.id(),
         backup.clusterId(),
         backup.clusterId().equals(ownClusterId),
-        backup.schedule(),
+        backup.scheduleName(),
         statusOf(backup),
         backup.damaged() ? backup.check().problem() : backup.firstFailure(),
         backup.createdMillis(),

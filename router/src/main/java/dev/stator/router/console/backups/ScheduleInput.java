@@ -49,7 +49,14 @@ final class ScheduleInput {
     }
     var timing = timing(body, before, nowMillis);
     return new BackupSchedule(
-        name, tables, timing.firstMillis(), timing.periodMillis(), keepCount, keepMillis, cluster);
+            name,
+            tables,
+            timing.firstMillis(),
+            timing.periodMillis(),
+            keepCount,
+            keepMillis,
+            cluster)
+        .withExpiresDeletedTables(before != null && before.expiresDeletedTables());
   }
 
   /** A table that was deleted may stay in its schedule, because it can be created again. */

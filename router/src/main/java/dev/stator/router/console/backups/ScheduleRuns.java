@@ -1,5 +1,6 @@
 package dev.stator.router.console.backups;
 
+import dev.stator.coordination.tablebackup.ScheduleRetention;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
@@ -112,8 +113,7 @@ record ScheduleRuns(List<Run> runs, int runCount, List<Backup> backups, int back
   private static Stream<Backup> backups(
       ClusterImage image, BackupSchedule schedule, TableLabels labels) {
     return BackupRecords.all(image)
-        .filter(backup -> backup.schedule().equals(schedule.name()))
-        .filter(backup -> backup.clusterId().equals(image.clusterId()))
+        .filter(backup -> schedule.owns(backup, image.clusterId()))
         .filter(backup -> backup.status() != BackupRecord.Status.DELETING)
         .map(backup -> {
           var table = backup.table();
@@ -127,14 +127,14 @@ record ScheduleRuns(List<Run> runs, int runCount, List<Backup> backups, int back
   }
 
   private static Stream<Backup> clusterBackups(ClusterImage image, BackupSchedule schedule) {
-    return ClusterBackupRecords.own(image).stream()
-        .filter(backup -> backup.schedule().equals(schedule.name()))
-        .map(each ->
-            new Backup(
-                "",
-                each.id(),
-                ClusterBackupView.statusOf(each),
-                each.createdMillis(),
-                each.bytes()));
+    return new ScheduleRetention(schedule)
+        .ownClusterBackups(image).stream()
+            .map(each ->
+                new Backup(
+                    "",
+                    each.id(),
+                    ClusterBackupView.statusOf(each),
+                    each.createdMillis(),
+                    each.bytes()));
   }
 }

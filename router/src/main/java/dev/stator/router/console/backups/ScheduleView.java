@@ -1,12 +1,15 @@
 package dev.stator.router.console.backups;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.stator.admin.tablebackup.ScheduleLimits;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.tablebackup.BackupSchedule;
+import dev.stator.proto.tablebackup.BackupSchedules;
 import dev.stator.router.console.backups.ScheduleRuns.Run;
 import dev.stator.router.console.backups.ScheduleRuns.State;
 import java.util.List;
-import java.util.Locale;
+import java.util.UUID;
 
 /**
  * A schedule in the console's list.
@@ -48,13 +51,6 @@ record ScheduleView(
 
   /** Is the same on every router, unlike the hash code of a record. */
   static String revision(BackupSchedule schedule) {
-    return String.format(
-        Locale.ROOT,
-        "%d-%d-%d-%d-%x",
-        schedule.firstMillis(),
-        schedule.periodMillis(),
-        schedule.keepCount(),
-        schedule.keepMillis(),
-        schedule.tables().hashCode());
+    return UUID.nameUUIDFromBytes(BackupSchedules.encode(schedule).getBytes(UTF_8)).toString();
   }
 }

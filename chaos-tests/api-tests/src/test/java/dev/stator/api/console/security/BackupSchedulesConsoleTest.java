@@ -2,6 +2,7 @@ package dev.stator.api.console.security;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static dev.stator.api.console.security.SecureConsole.call;
+import static dev.stator.api.console.security.SecureConsole.press;
 import static dev.stator.api.console.security.SecureConsole.review;
 import static dev.stator.api.console.security.SecureConsole.signIn;
 import static dev.stator.api.console.security.SecureConsole.submit;
@@ -55,9 +56,15 @@ class BackupSchedulesConsoleTest {
     submit(console, "Close dialog");
 
     console.button("Edit schedule " + table).click();
+    var second = server.newTable();
+    console.field("Table").fill(second);
     console.field("Keep at most").fill("3");
-    assertThat(console.dialog()).containsText("permanently deletes");
-    submit(console, "Save");
+    press(console, "Save");
+    assertThat(console.dialog()).containsText("permanently deletes 1 backup");
+    assertThat(console.dialog().getByRole(AriaRole.TABLE)).containsText(table);
+    review(console, "schedule-confirmation");
+    submit(console, "Save and delete backups");
+    assertThat(console.row(table)).containsText(second);
     assertThat(console.row(table)).containsText("3 backups, up to 30 d");
     review(console, "schedules");
     var stale = "{'name':'%s','revision':'old','keepCount':1}".formatted(table);

@@ -41,7 +41,7 @@ public final class ClusterBackupText {
               backup.id(),
               Instant.ofEpochSecond(backup.createdMillis() / 1_000).toString(),
               backup.clusterId() + (backup.clusterId().equals(ownClusterId) ? " (this one)" : ""),
-              backup.schedule().isEmpty() ? "-" : backup.schedule(),
+              backup.schedule().isEmpty() ? "-" : backup.scheduleName(),
               Figures.count(backup.tables()),
               Figures.count(backup.items()),
               Figures.size(backup.bytes()),
