@@ -29,6 +29,8 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     expect_equal("endpoint port", expected["port"], database.api.port)
     expect_equal("metadata", expected["metadata"], database.metadata(), allow_new_fields=True)
     expect_equal("state of the upgrade", "CURRENT", database.admin("upgrade status")["state"])
+    if secure:  # The fixture's backups are from before it was secured.
+        database.admin("cluster settings set backup.restore-unencrypted true")
     check_items(database, expected)
     check_indexes(database, expected)
     check_stream(database.api, expected)

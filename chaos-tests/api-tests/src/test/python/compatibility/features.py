@@ -99,7 +99,6 @@ def check(database: Database, expected: Json, same_caller: bool) -> None:
         write_log_tail(api)
     else:  # The cluster was just secured, so the archive begins a new base with a key.
         wait_until_archived(api)
-        database.admin("cluster settings set backup.restore-unencrypted true")
     expect_equal("Accounts after a repeated transaction", expected["items"]["Accounts"], database.items("Accounts"))
     deposit(api, "after-the-upgrade")
     expect_equal("features", recorded["descriptions"], describe(database, recorded), allow_new_fields=True)
