@@ -1,10 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../../api/client';
+import { ApiError, call } from '../../api/client';
 import { useAction } from '../../api/useAction';
 import { useQuery } from '../../api/useQuery';
 import { href } from '../../app/router';
-import { Alert, Button, Dialog, Progress } from '../../ui';
+import { Alert, Button, Checkbox, Dialog, Progress } from '../../ui';
 import { formatDuration } from '../../ui/format';
 import { sentenceCase } from '../text';
 import type { Job } from '../types';
@@ -23,20 +23,49 @@ interface JobDialogProps {
   children: ComponentChildren;
 }
 
+/** The control plane's request for confirmation. It applies only to the request that caused it. */
+interface ZoneRisk {
+  requestJson: string;
+  message: string;
+  accepted: boolean;
+}
+
 /** Asks for confirmation, submits a job and then shows its progress. */
 export function JobDialog({ action, request, children, ...dialog }: JobDialogProps): JSX.Element {
   const [job, setJob] = useState<Job>();
-  const submit = useAction(async () => setJob(await call<Job>(`cluster/${action}`, request)));
+  const [reported, setReported] = useState<ZoneRisk>();
+  const requestJson = JSON.stringify(request);
+  const risk = reported?.requestJson === requestJson ? reported : undefined;
+  const submit = useAction(async () => {
+    try {
+      setJob(await call<Job>(`cluster/${action}`, { ...request, acceptZoneRisk: risk?.accepted ?? false }));
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.type !== 'ZoneRiskException') throw error;
+      setReported({ requestJson, message: error.message, accepted: false });
+    }
+  });
   if (job) return <JobProgress title={dialog.title} submitted={job} onClose={dialog.onClose} />;
   return (
     <Dialog
       {...dialog}
-      submitDisabled={request === undefined}
+      submitDisabled={request === undefined || risk?.accepted === false}
       busy={submit.pending}
       error={submit.error}
       onSubmit={submit.run}
     >
       {children}
+      {risk && (
+        <>
+          <Alert tone="warning" title="One zone could stop a partition">
+            {risk.message}
+          </Alert>
+          <Checkbox
+            label="Continue anyway"
+            checked={risk.accepted}
+            onChange={(accepted) => setReported({ ...risk, accepted })}
+          />
+        </>
+      )}
     </Dialog>
   );
 }

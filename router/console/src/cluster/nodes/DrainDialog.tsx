@@ -19,8 +19,8 @@ export function DrainDialog({ node, onClose }: { node: StorageNode; onClose: () 
   return (
     <JobDialog {...shared} title={`Drain ${node.id}`} action="drain" submitLabel="Drain" danger>
       <p>
-        This moves {plural(node.replicas, 'replica')} from {node.id} to other nodes, so that it can be stopped
-        safely. Requests are served throughout. The node receives no replicas until you undo the drain.
+        This moves {plural(node.replicas, 'replica')} from {node.id} to other nodes, so that no partition
+        depends on it. Requests are served throughout. The node receives no replicas until you undo the drain.
       </p>
       {node.state === 'DOWN' && <p>The node is down, so its replicas are rebuilt from the surviving ones.</p>}
     </JobDialog>

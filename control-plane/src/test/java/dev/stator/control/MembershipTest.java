@@ -1,5 +1,7 @@
 package dev.stator.control;
 
+import dev.stator.model.cluster.JobSpec;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import static dev.stator.control.TestControlPlane.newPeer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -138,7 +140,7 @@ class MembershipTest {
       assertThrowsWith(RefusedException.class, "no member c9", () -> remove(client, "c9"));
 
       awaitInTouch(control, ids);
-      new MembershipClient(client).removeMember(dead);
+      new MembershipClient(client).removeMember(dead, false);
       String leader = control.awaitLeader();
       control.stop(leader);
       control.start(leader);
@@ -232,23 +234,24 @@ class MembershipTest {
               !image.partitions().isEmpty()
                   && image.partitions().values().stream().allMatch(PartitionRecord::active),
           Await.TIMEOUT);
-      assertThrowsWith(RefusedException.class, "no node n9", () -> membership.removeNode("n9"));
+      assertThrowsWith(RefusedException.class, "no node n9", () -> membership.removeNode("n9", false));
       assertThrowsWith(
-          RefusedException.class, "Start another storage node", () -> membership.removeNode("n3"));
+          RefusedException.class, "Start another storage node", () -> membership.removeNode("n3", false));
       n4.register(client);
       assertThrowsWith(
-          RefusedException.class, "two replicas in zone A", () -> membership.removeNode("n3"));
+          ZoneRiskException.class, "Without n3, the loss of zone A would stop", () -> membership.removeNode("n3", false));
+      assertThrowsWith(ZoneRiskException.class, "storage node in zone C", () -> client.submit(new JobSpec.Drain("n3")));
 
       n5.register(client);
       n3.heartbeat(client);
       fakes.stop("n3", dead);
       var running = dead ? List.of(n1, n2, n4, n5) : List.of(n1, n2, n3, n4, n5);
-      assertInstanceOf(NodeRemoval.Draining.class, membership.removeNode("n3"));
+      assertInstanceOf(NodeRemoval.Draining.class, membership.removeNode("n3", false));
       Await.until(
           "the removal",
           () -> {
             running.forEach(node -> node.heartbeat(client));
-            return membership.removeNode("n3") instanceof NodeRemoval.Removed;
+            return membership.removeNode("n3", false) instanceof NodeRemoval.Removed;
           });
 
       var image = watch.await(map -> RemovedNodes.contains(map, "n3"), Await.TIMEOUT);
@@ -260,7 +263,7 @@ class MembershipTest {
       assertEquals(
           List.of("n1", "n2", "n4", "n5"),
           client.members().reports().stream().map(NodeReport::nodeId).toList());
-      assertEquals(new NodeRemoval.Removed(), membership.removeNode("n3"));
+      assertEquals(new NodeRemoval.Removed(), membership.removeNode("n3", false));
       var returning =
           new Registration(
               member.image().clusterId(), "n3", REGION, "C", "h", "h:1", "h:2", "", "");
@@ -307,7 +310,7 @@ class MembershipTest {
         "the removal of " + memberId,
         () -> {
           try {
-            return new MembershipClient(client).removeMember(memberId);
+            return new MembershipClient(client).removeMember(memberId, true);
           } catch (ControlPlaneUnavailableException e) {
             return false;
           }

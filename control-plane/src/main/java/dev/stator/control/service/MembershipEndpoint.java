@@ -1,5 +1,6 @@
 package dev.stator.control.service;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.cluster.membership.MemberChanges;
 import dev.stator.control.cluster.membership.NodeRemover;
 import dev.stator.proto.wire.DescribeMemberReply;
@@ -62,14 +63,14 @@ public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipSe
         observer,
         () ->
             RemoveMemberReply.newBuilder()
-                .setRemoved(changes.remove(request.getMemberId()))
+                .setRemoved(changes.remove(request.getMemberId(), request.getAcceptZoneRisk()))
                 .build());
   }
 
   @Override
   public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeReply> observer) {
     RpcCaller.auditResource("node " + request.getNodeId());
-    onLeader(observer, () -> nodes.remove(request.getNodeId()).encode());
+    onLeader(observer, () -> nodes.remove(request.getNodeId(), request.getAcceptZoneRisk()).encode());
   }
 
   private <T> void onLeader(StreamObserver<T> observer, Callable<T> handler) {
@@ -78,6 +79,8 @@ public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipSe
         () -> {
           try {
             return handler.call();
+} catch (ZoneRiskException e) {
+throw e.toStatus();
           } catch (RefusedException e) {
             throw Responder.refused(String.valueOf(e.getMessage()));
           }

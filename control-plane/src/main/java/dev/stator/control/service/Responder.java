@@ -1,5 +1,6 @@
 package dev.stator.control.service;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
@@ -46,6 +47,8 @@ public final class Responder {
       observer.onCompleted();
     } catch (StatusRuntimeException e) {
       observer.onError(e);
+    } catch (ZoneRiskException e) {
+ observer.onError(e.toStatus());
     } catch (DeposedException e) {
       observer.onError(notLeader(String.valueOf(e.getMessage())));
     } catch (IllegalArgumentException e) {

@@ -220,7 +220,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
         new ControlPlaneClient(
             List.of(cluster.member.serviceAddress(), second.serviceAddress()),
             cluster.admin::channel)) {
-      Await.until("c1 is removed", () -> new MembershipClient(client).removeMember("c1"));
+      Await.until("c1 is removed", () -> new MembershipClient(client).removeMember("c1", true));
     }
     Await.until("c2 leads", second::leads);
     assertEquals(List.of("c2"), second.voters());

@@ -1,5 +1,6 @@
 package dev.stator.admin;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
@@ -296,8 +297,15 @@ public final class AdminClient implements AutoCloseable {
    * @throws AdminException if the control plane refuses it or does not respond
    */
   public JobRecord submit(JobSpec spec) {
+    return submit(spec, /* acceptZoneRisk= */ false);
+  }
+
+  /** Like {@link #submit(JobSpec)}. See {@link ZoneRiskException} for the risk. */
+  public JobRecord submit(JobSpec spec, boolean acceptZoneRisk) {
     try {
-      return controlPlane.submit(spec);
+      return controlPlane.submit(spec, acceptZoneRisk);
+    } catch (ZoneRiskException e) {
+      throw AdminException.of(e);
     } catch (RefusedException e) {
       throw new AdminException(
           String.valueOf(e.getMessage()),
@@ -319,6 +327,8 @@ public final class AdminClient implements AutoCloseable {
   public <T> T ask(Function<ControlPlaneClient, T> call) {
     try {
       return call.apply(controlPlane);
+    } catch (ZoneRiskException e) {
+      throw AdminException.of(e);
     } catch (RefusedException e) {
       throw new AdminException(String.valueOf(e.getMessage()), "Nothing was changed.");
     } catch (ControlPlaneUnavailableException e) {

@@ -1,5 +1,7 @@
 package dev.stator.admin;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
+
 /** An administration request failed. The message says what is wrong and what to do next. */
 public final class AdminException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -7,10 +9,12 @@ public final class AdminException extends RuntimeException {
   private enum Kind {
     REFUSED,
     INVALID_INPUT,
-    UNAVAILABLE
+    UNAVAILABLE,
+    ZONE_RISK
   }
 
   private final Kind kind;
+  private final String problem;
 
   public AdminException(String problem, String remedy) {
     this(problem, remedy, Kind.REFUSED);
@@ -19,6 +23,7 @@ public final class AdminException extends RuntimeException {
   private AdminException(String problem, String remedy, Kind kind) {
     super(problem + " " + remedy);
     this.kind = kind;
+    this.problem = problem;
   }
 
   /** Returns a failure caused by the operator's input, not by the state of the cluster. */
@@ -29,6 +34,23 @@ public final class AdminException extends RuntimeException {
   /** Returns a failure to reach the control plane. A requested change may have been made. */
   public static AdminException unavailable(String problem, String remedy) {
     return new AdminException(problem, remedy, Kind.UNAVAILABLE);
+  }
+
+  /** Returns the refusal of a change that needs the operator's confirmation. */
+  static AdminException of(ZoneRiskException refusal) {
+    return new AdminException(
+        String.valueOf(refusal.getMessage()),
+        "Nothing was changed. To continue anyway, pass --accept-zone-risk.",
+        Kind.ZONE_RISK);
+  }
+
+  /** Returns the message without the remedy. */
+  public String problem() {
+    return problem;
+  }
+
+  public boolean isZoneRisk() {
+    return kind == Kind.ZONE_RISK;
   }
 
   public boolean isInvalidInput() {

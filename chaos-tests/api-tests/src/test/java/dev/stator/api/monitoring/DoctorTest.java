@@ -101,7 +101,7 @@ class DoctorTest {
           () -> {
             var doctor = Doctor.run(controlPlane);
             return doctor.has("OK REACHABILITY .* All 5")
-                && doctor.has("FAILURE ZONES \\[zone A] The loss of this zone stops");
+                && doctor.has("WARNING ZONES .* Storage nodes are in fewer than three zones");
           });
       var doctor = Doctor.run(controlPlane);
       assertEquals(1, doctor.exitCode());

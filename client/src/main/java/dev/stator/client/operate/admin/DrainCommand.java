@@ -1,5 +1,6 @@
 package dev.stator.client.operate.admin;
 
+import dev.stator.client.operate.admin.membership.ZoneRiskOption;
 import dev.stator.model.cluster.JobSpec;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -11,9 +12,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drain",
     mixinStandardHelpOptions = true,
-    description = "Moves all replicas off a storage node so that it can be stopped safely.",
+    description = "Moves all replicas off a storage node so that no partition depends on it.",
     footer = {
       "",
+      "A drain needs confirmation if one zone could then stop a partition.",
       "Draining a dead node rebuilds its replicas from the surviving replicas.",
       "A drained node receives no new replicas until you run drain with --undo.",
       "",
@@ -23,6 +25,7 @@ import picocli.CommandLine.Parameters;
     })
 final class DrainCommand implements Callable<Integer> {
   @Mixin private JobRun job;
+  @Mixin private ZoneRiskOption zoneRisk;
 
   @Parameters(paramLabel = "NODE", description = "Node ID, as shown by 'stator cluster status'.")
   private String nodeId = "";
@@ -34,6 +37,6 @@ final class DrainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return job.run(admin -> undo ? new JobSpec.Undrain(nodeId) : new JobSpec.Drain(nodeId));
+    return job.run(undo ? new JobSpec.Undrain(nodeId) : new JobSpec.Drain(nodeId), zoneRisk);
   }
 }

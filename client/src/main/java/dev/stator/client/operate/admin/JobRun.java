@@ -1,5 +1,7 @@
 package dev.stator.client.operate.admin;
 
+import dev.stator.model.cluster.JobRecord;
+import dev.stator.client.operate.admin.membership.ZoneRiskOption;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.jobs.JobJson;
 import dev.stator.admin.jobs.JobPoller;
@@ -24,9 +26,22 @@ final class JobRun {
 
   /** Submits the job that {@code spec} returns, and returns the command's exit code. */
   int run(Function<AdminClient, JobSpec> spec) {
+    return follow(admin -> admin.submit(spec.apply(admin)));
+  }
+
+  /** Like {@link #run(Function)}, for a job that may need the operator's confirmation. */
+  int run(JobSpec spec, ZoneRiskOption zoneRisk) {
+    return follow(admin -> zoneRisk.confirm(accept -> admin.submit(spec, accept)));
+  }
+
+  private interface Submission {
+    JobRecord submit(AdminClient admin) throws InterruptedException;
+  }
+
+  private int follow(Submission submission) {
     return Guarded.run(() -> {
       try (var admin = cluster.connect()) {
-        var job = admin.submit(spec.apply(admin));
+        var job = submission.submit(admin);
         say("Job %d: %s%n", job.jobId(), job.spec().text());
         var last =
             noWait ? job : JobPoller.awaitCompletion(admin, job, step -> say("  %s%n", step));

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.admin;
 
+import dev.stator.client.operate.admin.membership.ZoneRiskOption;
 import dev.stator.model.cluster.JobSpec;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
     })
 final class MoveCommand implements Callable<Integer> {
   @Mixin private JobRun job;
+  @Mixin private ZoneRiskOption zoneRisk;
 
   @Parameters(
       paramLabel = "PARTITION",
@@ -43,6 +45,6 @@ final class MoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return job.run(admin -> new JobSpec.Move(partitionId, from, to));
+    return job.run(new JobSpec.Move(partitionId, from, to), zoneRisk);
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.kubernetes;
 
+import dev.stator.admin.AdminException;
 import static dev.stator.client.operate.kubernetes.Workloads.CLAIMS;
 import static dev.stator.client.operate.kubernetes.Workloads.CLAIM_PREFIX;
 
@@ -118,7 +119,7 @@ final class ScaleIn {
         admin.jobs().stream()
             .filter(known -> known.runs() && known.spec().equals(spec))
             .findAny()
-            .orElseGet(() -> admin.submit(spec));
+            .orElseGet(() -> submit(admin, spec));
     var ended = JobPoller.awaitCompletion(admin, job, step -> System.out.println("  " + step));
     if (ended.state() != JobRecord.State.DONE) {
       throw new CommandFailure(
@@ -127,9 +128,24 @@ final class ScaleIn {
     }
   }
 
+  /** A hook cannot ask for confirmation, so the operator gives it by draining the node. */
+  private static JobRecord submit(AdminClient admin, JobSpec.Drain drain) {
+    try {
+      return admin.submit(drain);
+    } catch (AdminException e) {
+      if (!e.isZoneRisk()) {
+        throw e;
+      }
+      throw new CommandFailure(
+          e.problem(),
+          "No pod was deleted. To continue anyway, run 'stator cluster drain %s --accept-zone-risk', and repeat the Helm command."
+              .formatted(drain.nodeId()));
+    }
+  }
+
   private static void remove(AdminClient admin, NodeRecord node) throws InterruptedException {
     var result =
-        new Removals(admin, REMOVAL_TIMEOUT, System.out::println).removeNode(node.nodeId());
+        new Removals(admin, REMOVAL_TIMEOUT, System.out::println).removeNode(node.nodeId(), /* acceptZoneRisk= */ false);
     if (!result.removed()) {
       throw new CommandFailure(
           node.nodeId() + " was not removed. " + result.why(),

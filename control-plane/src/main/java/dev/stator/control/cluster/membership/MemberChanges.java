@@ -1,5 +1,7 @@
 package dev.stator.control.cluster.membership;
 
+import java.util.Map;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.AdmitMember;
 import dev.stator.control.core.metadata.MetadataCommand.ChangeProperties;
@@ -118,7 +120,7 @@ public final class MemberChanges {
   }
 
   /** Starts the removal of a member. Returns whether the removal is complete. */
-  public boolean remove(String memberId) throws InterruptedException {
+  public boolean remove(String memberId, boolean acceptZoneRisk) throws InterruptedException {
     long term = group.servingTerm();
     var image = metadata.get().image();
     var members = changeable(image);
@@ -129,8 +131,13 @@ public final class MemberChanges {
               .formatted(memberId));
     }
     if (member.stays()) {
-      var running = running(members, memberId);
-      refuseIf(MemberRules.removalRefusal(members, group.status().voters(), memberId, running));
+      var voters = group.status().voters();
+      var zones = zonesOfRunning(members.active());
+      refuseIf(MemberRules.removalRefusal(members, voters, memberId, zones.keySet()));
+      String risk = acceptZoneRisk ? null : MemberRules.zoneRisk(members, voters, memberId, zones);
+      if (risk != null) {
+        throw new ZoneRiskException(risk);
+      }
       record(term, image, member.withState(State.LEAVING));
     }
     return member.removed();
@@ -138,16 +145,16 @@ public final class MemberChanges {
 
   /** Returns the members other than {@code except} that respond and follow a leader. */
   Set<String> running(ControlPlaneMembers members, String except) {
-    var addresses =
-        members.active().stream()
-            .filter(member -> !member.id().equals(except))
-            .map(ControlPlaneMember::serviceAddress)
-            .toList();
+    return zonesOfRunning(members.active().stream().filter(member -> !member.id().equals(except)).toList()).keySet();
+  }
+
+  /** Returns the {@code --az} of each of these members that responds and follows a leader. */
+  private Map<String, String> zonesOfRunning(List<ControlPlaneMember> members) {
+    var addresses = members.stream().map(ControlPlaneMember::serviceAddress).toList();
     String clusterId = metadata.get().image().clusterId();
     return probe.describeAll(addresses).values().stream()
         .filter(member -> member.inTouch() && member.clusterId().equals(clusterId))
-        .map(MemberDescription::memberId)
-        .collect(Collectors.toSet());
+.collect(Collectors.toMap(MemberDescription::memberId, MemberDescription::az, (first, _) -> first));
   }
 
   private ControlPlaneMembers changeable(ClusterImage image) {

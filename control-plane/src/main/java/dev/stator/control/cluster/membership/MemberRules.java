@@ -1,5 +1,7 @@
 package dev.stator.control.cluster.membership;
 
+import java.util.Map;
+import dev.stator.rpc.health.ZoneTolerance;
 import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.membership.ControlPlaneMember.State;
 import dev.stator.model.membership.ControlPlaneMembers;
@@ -87,11 +89,8 @@ final class MemberRules {
     if (!voters.contains(memberId)) {
       return null;
     }
-    var staying = new TreeSet<>(voters);
+    var staying = staying(members, voters);
     staying.remove(memberId);
-    members.all().stream()
-        .filter(member -> !member.stays())
-        .forEach(member -> staying.remove(member.id()));
     if (staying.isEmpty()) {
       return "%s is the last voting member. Add another with 'stator control-plane --join' first."
           .formatted(memberId);
@@ -102,6 +101,40 @@ final class MemberRules {
     staying.removeAll(running);
     return "Removing %s would leave the control plane without a majority. Start or remove these members first: %s."
         .formatted(memberId, String.join(", ", staying));
+  }
+
+  /** Returns the voters without those whose removal is pending. */
+  private static Set<String> staying(ControlPlaneMembers members, List<String> voters) {
+    var staying = new TreeSet<>(voters);
+    members.all().stream()
+        .filter(member -> !member.stays())
+        .forEach(member -> staying.remove(member.id()));
+    return staying;
+  }
+
+  /**
+   * Returns why a removal needs confirmation, or null. A member that is down tolerates no failure,
+   * so its removal needs none.
+   *
+   * @param zones the {@code --az} of each running member
+   */
+  static @Nullable String zoneRisk(
+      ControlPlaneMembers members, List<String> voters, String memberId, Map<String, String> zones) {
+    var staying = staying(members, voters);
+    var before = tolerance(staying, zones);
+    staying.remove(memberId);
+    var after = tolerance(staying, zones);
+    return zones.containsKey(memberId) && after.isWorseThan(before)
+        ? "Without %s, the loss of %s would stop the control plane. To avoid that, add another member with 'stator control-plane --join' first."
+            .formatted(memberId, String.join(" or ", after.criticalZones()))
+        : null;
+  }
+
+  private static ZoneTolerance tolerance(Set<String> memberIds, Map<String, String> zones) {
+    return new ZoneTolerance(
+        memberIds.stream()
+            .map(id -> ZoneTolerance.zoneOfMember(id, zones.getOrDefault(id, "")))
+            .toList());
   }
 
   static boolean hasMajority(Collection<String> voters, Set<String> running) {

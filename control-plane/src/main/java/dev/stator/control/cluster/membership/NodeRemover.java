@@ -1,5 +1,7 @@
 package dev.stator.control.cluster.membership;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveNode;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
@@ -43,7 +45,7 @@ public final class NodeRemover {
     this.wakeReconcilers = wakeReconcilers;
   }
 
-  public NodeRemoval remove(String nodeId) throws InterruptedException {
+  public NodeRemoval remove(String nodeId, boolean acceptZoneRisk) throws InterruptedException {
     long term = group.servingTerm();
     var current = metadata.get();
     var image = current.image();
@@ -67,8 +69,12 @@ public final class NodeRemover {
             .filter(each -> each.replicas().contains(nodeId))
             .toList();
     if (!held.isEmpty() && node.replacedBy() == null) {
-      held.forEach(partition -> requireTarget(current, partition, node));
-      return submit(term, drain);
+      held.forEach(partition -> requireTarget(current, partition, nodeId));
+      String risk = acceptZoneRisk ? null : ZoneRisk.of(current, drain, reports);
+      if (risk != null) {
+        throw new ZoneRiskException(risk);
+      }
+      return submit(term, SubmitJob.ofOperator(drain, acceptZoneRisk));
     }
     var voting = partitionWhereItVotes(nodeId);
     if (voting != null) {
@@ -83,29 +89,14 @@ public final class NodeRemover {
     return new NodeRemoval.Removed();
   }
 
-  /** Unlike a drain, a removal never spreads a partition less evenly over the zones. */
-  private void requireTarget(Metadata current, PartitionRecord partition, NodeRecord node) {
-    String nodeId = node.nodeId();
-    var target = Placement.target(current, partition, nodeId, reports);
-    if (target == null) {
+  private void requireTarget(Metadata current, PartitionRecord partition, String nodeId) {
+    if (Placement.target(current, partition, nodeId, reports) == null) {
       throw new RefusedException(Placement.noTarget(partition, nodeId));
-    }
-    var image = current.image();
-    int peers = Placement.zonePeers(image, partition, nodeId, target).size();
-    if (peers > Placement.zonePeers(image, partition, nodeId, node).size()) {
-      throw new RefusedException(
-          "Without %s, partition %d would have %s replicas in zone %s. Start another storage node in zone %s first."
-              .formatted(
-                  nodeId,
-                  partition.partitionId(),
-                  peers == 1 ? "two" : peers + 1,
-                  target.az(),
-                  node.az()));
     }
   }
 
-  private NodeRemoval submit(long term, JobSpec.Drain drain) throws InterruptedException {
-    var result = group.propose(term, Bytes.EMPTY, new SubmitJob(drain, ""));
+  private NodeRemoval submit(long term, SubmitJob drain) throws InterruptedException {
+    var result = group.propose(term, Bytes.EMPTY, drain);
     wakeReconcilers.run();
     return switch (result) {
       case MetadataResult.Job(var job) -> new NodeRemoval.Draining(job);

@@ -1,5 +1,6 @@
 package dev.stator.control.core.metadata;
 
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
@@ -188,6 +189,10 @@ public sealed interface MetadataCommand {
   record SubmitJob(JobSpec spec, String origin, String reason) implements MetadataCommand {
     public SubmitJob(JobSpec spec, String origin) {
       this(spec, origin, "");
+    }
+
+    public static SubmitJob ofOperator(JobSpec spec, boolean acceptZoneRisk) {
+      return new SubmitJob(spec, "", acceptZoneRisk ? JobRecord.ZONE_RISK_ACCEPTED : "");
     }
   }
 

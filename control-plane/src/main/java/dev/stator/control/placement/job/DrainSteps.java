@@ -1,5 +1,7 @@
 package dev.stator.control.placement.job;
 
+import java.util.Objects;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.nodes.NodeReports;
@@ -97,17 +99,27 @@ final class DrainSteps {
       return JobUpdates.done(context, job);
     }
     var moves = new ArrayList<JobSpec.Move>();
+    var risky = new ArrayList<JobSpec.Move>();
     for (var partition : waiting) {
       if (moves.size() == room) {
         break;
       }
       var target = Placement.target(metadata, partition, drain.nodeId(), reports);
       if (target != null) {
-        moves.add(new JobSpec.Move(partition.partitionId(), drain.nodeId(), target.nodeId()));
+        var move = new JobSpec.Move(partition.partitionId(), drain.nodeId(), target.nodeId());
+        // The node that made the drain safe may have failed since the drain was submitted.
+        if (job.acceptsZoneRisk() || ZoneRisk.of(metadata.image(), List.of(move)) == null) {
+          moves.add(move);
+        } else {
+          risky.add(move);
+        }
       }
     }
     if (moves.isEmpty()) {
-      var reason = Placement.noTarget(waiting.getFirst(), drain.nodeId());
+      var reason =
+          Objects.requireNonNullElseGet(
+              ZoneRisk.of(metadata.image(), risky),
+              () -> Placement.noTarget(waiting.getFirst(), drain.nodeId()));
       return stalls.stalledFor(job.jobId(), NO_TARGET_TIMEOUT)
           && JobUpdates.failed(context, job, reason);
     }
@@ -135,7 +147,7 @@ final class DrainSteps {
     boolean submitted = false;
     for (var move : moves) {
       if (copiesByTarget.merge(move.to(), 1, Integer::sum) <= MOVES_PER_TARGET_MAX) {
-        context.propose(new SubmitJob(move, "job " + job.jobId()));
+        context.propose(new SubmitJob(move, "job " + job.jobId(), job.reason()));
         submitted = true;
       }
     }

@@ -1,5 +1,7 @@
 package dev.stator.control.placement.job;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -49,6 +51,28 @@ public final class JobSubmitter {
     } finally {
       submitting.unlock();
     }
+  }
+
+  /**
+   * Like {@link #submit}, for an operator.
+   *
+   * @throws ZoneRiskException if the job needs a confirmation that the operator has not given
+   */
+  public MetadataResult submitForOperator(
+      Bytes requestId, JobSpec spec, boolean acceptZoneRisk, Proposer proposer)
+      throws InterruptedException {
+    return submit(
+        requestId,
+        SubmitJob.ofOperator(spec, acceptZoneRisk),
+        command -> {
+          var current = metadata.get();
+          boolean checks = !acceptZoneRisk && !current.remembered().containsKey(requestId);
+          String risk = checks ? ZoneRisk.of(current, spec, reports) : null;
+          if (risk != null) {
+            throw new ZoneRiskException(risk);
+          }
+          return proposer.propose(command);
+        });
   }
 
   /** Returns why the job would be refused now, or null. */

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.job;
 
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -197,6 +198,10 @@ final class MoveSteps {
       var crowding = admission.crowding(metadata, move);
       if (crowding != null) {
         return JobUpdates.failed(context, job, crowding);
+      }
+      String risk = job.acceptsZoneRisk() ? null : ZoneRisk.of(metadata.image(), List.of(move));
+      if (risk != null) {
+        return JobUpdates.failed(context, job, risk);
       }
       var verifying = otherVerifyingNode(context, metadata.image(), move, partition);
       if (verifying != null) {

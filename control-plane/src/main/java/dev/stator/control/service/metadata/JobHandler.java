@@ -36,21 +36,18 @@ final class JobHandler {
   }
 
   SubmitJobReply submit(SubmitJobRequest request) throws InterruptedException {
+    long term = leadership.servingTerm();
+    var requestId = Bytes.wrap(request.getRequestId().toByteArray());
     var result =
-        propose(
-            Bytes.wrap(request.getRequestId().toByteArray()), JobCodec.decode(request.getSpec()));
+        submitter.submitForOperator(
+            requestId,
+            JobCodec.decode(request.getSpec()),
+            request.getAcceptZoneRisk(),
+            command -> leadership.propose(term, requestId, command));
     var job = Responder.expect(MetadataResult.Job.class, result).job();
     RpcCaller.auditResource("job " + job.jobId() + " " + request.getSpec().getSpecCase());
     wakeReconcilers.run();
     return SubmitJobReply.newBuilder().setJob(JobCodec.encode(job)).build();
-  }
-
-  private MetadataResult propose(Bytes requestId, JobSpec spec) throws InterruptedException {
-    long term = leadership.servingTerm();
-    return submitter.submit(
-        requestId,
-        new SubmitJob(spec, ""),
-        command -> leadership.propose(term, requestId, command));
   }
 
   /** Lists one job, or all retained jobs. A queued job's progress names the job that blocks it. */

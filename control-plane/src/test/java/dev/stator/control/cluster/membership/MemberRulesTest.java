@@ -96,8 +96,8 @@ class MemberRulesTest {
       for (var change :
           List.<Executable>of(
               () -> changes.join(request("c2", "c2")),
-              () -> changes.remove("c1"),
-              () -> nodes.remove("n1"))) {
+              () -> changes.remove("c1", false),
+              () -> nodes.remove("n1", false))) {
         assertRefused(
             "stator upgrade finalize", assertThrows(RefusedException.class, change).getMessage());
       }

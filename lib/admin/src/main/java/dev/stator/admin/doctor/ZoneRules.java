@@ -1,5 +1,8 @@
 package dev.stator.admin.doctor;
 
+import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.rpc.health.ZoneToleranceRules;
+import dev.stator.rpc.health.ZoneTolerance;
 import static dev.stator.runtime.health.Finding.Check.ZONES;
 
 import dev.stator.rpc.health.Server;
@@ -20,8 +23,7 @@ import java.util.stream.Collectors;
  * zone, so a member or router is in the zone of the storage nodes on its machine, if there are any.
  */
 final class ZoneRules {
-  private static final int ZONES_NEEDED = 3;
-  private static final int PARTITIONS_LISTED_MAX = 10;
+  private static final int ZONES_NEEDED = ZoneToleranceRules.ZONES_NEEDED;
 
   private ZoneRules() {}
 
@@ -43,7 +45,7 @@ final class ZoneRules {
     boolean hasPartitions = !survey.snapshot().image().partitions().isEmpty();
     if (hasPartitions) {
       findings.addAll(nodes(nodes, zones));
-      findings.addAll(replicas(survey, nodes));
+      findings.addAll(replicas(survey));
     }
     var machines = group(nodes, Server::machine);
     Function<Server, String> location =
@@ -52,7 +54,9 @@ final class ZoneRules {
               group(machines.getOrDefault(server.machine(), List.of()), Server::az).keySet();
           return local.size() == 1 ? local.iterator().next() : server.machine();
         };
-    findings.addAll(members(survey.servers(ProcessRole.CONTROL_PLANE), location));
+    if (ZoneToleranceRules.members(survey.members()).isEmpty()) {
+ findings.addAll(members(survey.servers(ProcessRole.CONTROL_PLANE), location));
+}
     var routers = survey.servers(ProcessRole.ROUTER);
     if (routers.size() == 1
         || group(routers, location).values().stream()
@@ -122,44 +126,29 @@ final class ZoneRules {
     return findings;
   }
 
-  private static List<Finding> replicas(Survey survey, List<Server> nodes) {
-    var zoneOf = nodes.stream().collect(Collectors.toMap(Server::name, Server::az));
-    var exposed = new TreeMap<String, List<Long>>();
-    var single = new ArrayList<Long>();
-    survey
-        .snapshot()
-        .image()
-        .partitions()
-        .values()
-        .forEach(record -> {
-          long partition = record.partitionId();
-          var replicas = record.replicas();
-          if (replicas.size() == 1) {
-            single.add(partition);
-            return;
-          }
-          var zones = replicas.stream().map(zoneOf::get).filter(Objects::nonNull).toList();
-          zones.stream()
-              .distinct()
-              .filter(zone -> breaksMajority(Collections.frequency(zones, zone), replicas.size()))
-              .forEach(
-                  zone -> exposed.computeIfAbsent(zone, _ -> new ArrayList<>()).add(partition));
-        });
+  /** {@link ZoneToleranceRules} reports the partitions that have enough replicas. */
+  private static List<Finding> replicas(Survey survey) {
     var findings = new ArrayList<Finding>();
-    exposed.forEach((zone, partitions) ->
+    for (int count = 1; count < ZONES_NEEDED; count++) {
+      var partitionIds = partitionsWith(survey, count);
+      if (!partitionIds.isEmpty()) {
         findings.add(
-            ZONES.failure(
-                List.of("zone " + zone),
-                "The loss of this zone stops " + list(partitions) + ".",
-                "Run nodes in three zones. The balancer then spreads the replicas; see 'stator cluster balancer status'.")));
-    if (!single.isEmpty()) {
-      findings.add(
-          ZONES.warning(
-              List.of(),
-              "There is only one replica of " + list(single) + ".",
-              "For data that you cannot lose, create a cluster with --replicas 3."));
+            ZONES.warning(
+                List.of(),
+                (count == 1 ? "There is only one replica of " : "There are only two replicas of ")
+                    + ZoneTolerance.listPartitions(partitionIds)
+                    + ".",
+                "For data that you cannot lose, create a cluster with --replicas 3."));
+      }
     }
     return findings;
+  }
+
+  private static List<Long> partitionsWith(Survey survey, int replicas) {
+    return survey.snapshot().image().partitions().values().stream()
+        .filter(partition -> partition.replicas().size() == replicas)
+        .map(PartitionRecord::partitionId)
+        .toList();
   }
 
   private static List<Finding> members(List<Server> members, Function<Server, String> location) {
@@ -170,28 +159,16 @@ final class ZoneRules {
               "The control plane has fewer than three members, so it tolerates no failure.",
               "Add members in other zones with 'stator control-plane --join'."));
     }
-    return group(members, location).values().stream()
-        .filter(together -> breaksMajority(together.size(), members.size()))
+    var byLocation = group(members, location);
+    return new ZoneTolerance(members.stream().map(location).toList())
+        .criticalZones().stream()
+        .filter(byLocation::containsKey)
+        .map(byLocation::get)
         .map(together ->
             ZONES.warning(
                 Survey.names(together),
                 "These members share a zone or machine, whose loss stops the control plane.",
                 "Replace members with new ones in other zones; see 'stator cluster members --help'."))
         .toList();
-  }
-
-  private static boolean breaksMajority(int lost, int all) {
-    return all - lost <= all / 2;
-  }
-
-  private static String list(List<Long> partitions) {
-    return (partitions.size() == 1 ? "partition " : "partitions ")
-        + partitions.stream()
-            .limit(PARTITIONS_LISTED_MAX)
-            .map(String::valueOf)
-            .collect(Collectors.joining(", "))
-        + (partitions.size() > PARTITIONS_LISTED_MAX
-            ? " and " + (partitions.size() - PARTITIONS_LISTED_MAX) + " more"
-            : "");
   }
 }

@@ -37,12 +37,12 @@ public final class Removals {
   /**
    * @throws AdminException if the removal is refused or the control plane has no leader
    */
-  public NodeResult removeNode(String nodeId) throws InterruptedException {
+  public NodeResult removeNode(String nodeId, boolean acceptZoneRisk) throws InterruptedException {
     JobRecord drain = null;
     String reported = "";
     var poll = Poll.of(timeout, POLL_INTERVAL);
     while (true) {
-      switch (admin.ask(client -> new MembershipClient(client).removeNode(nodeId))) {
+      switch (admin.ask(client -> new MembershipClient(client).removeNode(nodeId, acceptZoneRisk))) {
         case NodeRemoval.Removed _ -> {
           return new NodeResult(true, drain, "");
         }
@@ -72,10 +72,10 @@ public final class Removals {
    *
    * @throws AdminException if the removal is refused or the control plane has no leader
    */
-  public boolean removeMember(String memberId) throws InterruptedException {
+  public boolean removeMember(String memberId, boolean acceptZoneRisk) throws InterruptedException {
     var _ =
         admin.image(); // Learns the other members: the configured one may be the one that exits.
-    if (admin.ask(client -> new MembershipClient(client).removeMember(memberId))) {
+    if (admin.ask(client -> new MembershipClient(client).removeMember(memberId, acceptZoneRisk))) {
       return true;
     }
     onProgress.accept("Removing " + memberId + " from the voters.");

@@ -329,9 +329,35 @@ class DoctorRulesTest {
   void noZoneMayHoldAMajority() {
     server("n2").az = "z1";
     assertProblems(
-        "FAILURE ZONES [zone z1] The loss of this zone stops partition 1.",
+        "WARNING ZONES [zone z1] The loss of this zone stops partition 1.",
         "WARNING ZONES [] Storage nodes are in fewer",
         "WARNING ZONES [c1, c2]");
+  }
+
+  @Test
+  void aDrainThatLeavesAMajorityInOneZoneFails() {
+    cluster.add("n4", ProcessRole.STORAGE_NODE, "m4").az = "z1";
+    cluster.drained = Set.of("n3");
+    cluster.replicas = Map.of(1L, List.of("n1", "n2", "n4"));
+    assertProblems(
+        "FAILURE ZONES [zone z1] The loss of this zone stops partition 1.",
+        "WARNING ZONES [] Storage nodes are in fewer");
+  }
+
+  @Test
+  void aClusterInOneZoneDoesNotFail() {
+    cluster.servers.values().forEach(each -> each.az = "z1");
+    assertProblems(
+        "WARNING ZONES [] Storage nodes are in fewer",
+        "WARNING ZONES [c1, c2, c3]",
+        "WARNING ZONES [r1, r2, r3]");
+  }
+
+  @Test
+  void noZoneMayHoldAMajorityOfTheMembers() {
+    server("c1").az = "z1";
+    server("c2").az = "z1";
+    assertProblems("WARNING ZONES [] The loss of zone z1 stops the control plane.");
   }
 
   @Test

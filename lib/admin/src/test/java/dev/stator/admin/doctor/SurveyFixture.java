@@ -212,7 +212,7 @@ final class SurveyFixture {
                 running,
                 running && draft.inTouch,
                 1,
-                memberClocks.getOrDefault(name, MemberClock.UNKNOWN)));
+                memberClocks.getOrDefault(name, MemberClock.UNKNOWN), draft.az));
       } else if (draft.role == ProcessRole.STORAGE_NODE) {
         nodes.put(
             name,

@@ -5,7 +5,7 @@ package dev.stator.model.cluster;
  *
  * @param jobId rises from job to job
  * @param origin what created it, for example "job 7", or empty if it was submitted directly
- * @param reason why the balancer submitted it; empty for other jobs
+ * @param reason why the balancer submitted it, {@link #ZONE_RISK_ACCEPTED}, or empty
  * @param progress a short status for the operator
  * @param why it failed; empty unless it did
  * @param createdMillis milliseconds since 1970
@@ -27,6 +27,9 @@ public record JobRecord(
 
   /** Starts the origin of a table's pre-split jobs. The table's key follows. */
   public static final String PRESPLIT = "table ";
+
+  /** The reason of a drain or move that may let one zone stop a partition. It is stored. */
+  public static final String ZONE_RISK_ACCEPTED = "The operator accepted the risk of a zone's loss.";
 
   public enum State {
     RUNNING,
@@ -53,6 +56,10 @@ public record JobRecord(
   /** Returns the balancer's rule that planned the job, such as REBUILD, or an empty string. */
   public String rule() {
     return automatic() ? origin.substring(BALANCER.length()).strip() : "";
+  }
+
+  public boolean acceptsZoneRisk() {
+    return reason.equals(ZONE_RISK_ACCEPTED);
   }
 
   public boolean runs() {

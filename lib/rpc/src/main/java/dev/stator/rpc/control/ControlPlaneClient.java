@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.model.cluster.ClusterImage;
@@ -182,10 +183,15 @@ public final class ControlPlaneClient implements AutoCloseable {
    * @throws RefusedException with a message for the operator
    */
   public JobRecord submit(JobSpec spec) {
+    return submit(spec, /* acceptZoneRisk= */ false);
+  }
+
+  /** Like {@link #submit(JobSpec)}. See {@link ZoneRiskException} for the risk. */
+  public JobRecord submit(JobSpec spec, boolean acceptZoneRisk) {
     var request =
         SubmitJobRequest.newBuilder()
             .setRequestId(requestId())
-            .setSpec(JobCodec.encode(spec))
+            .setSpec(JobCodec.encode(spec)).setAcceptZoneRisk(acceptZoneRisk)
             .build();
     return JobCodec.decode(leader(TIMEOUT, stub -> stub.submitJob(request)).getJob());
   }

@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.proto.wire.ControlPlaneServiceGrpc;
@@ -123,8 +124,8 @@ final class LeaderCalls {
     switch (e.getStatus().getCode()) {
       case FAILED_PRECONDITION, INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED -> {
         var description = e.getStatus().getDescription();
-        throw new RefusedException(
-            description == null ? StatusText.of(e.getStatus()) : description);
+        String message = description == null ? StatusText.of(e.getStatus()) : description;
+        throw ZoneRiskException.isCauseOf(e) ? new ZoneRiskException(message) : new RefusedException(message);
       }
       case OUT_OF_RANGE ->
           throw new RequestException(

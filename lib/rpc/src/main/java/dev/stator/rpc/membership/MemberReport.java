@@ -19,6 +19,7 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
    * @param running whether it responds
    * @param inTouch whether it leads, or has recently heard from the leader
    * @param appliedIndex -1 if it does not respond
+   * @param az empty if it has none or does not respond
    */
   public record Member(
       ControlPlaneMember recorded,
@@ -26,7 +27,8 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       boolean running,
       boolean inTouch,
       long appliedIndex,
-      MemberClock clock) {}
+      MemberClock clock,
+ String az) {}
 
   /** Asks the members at these addresses, and those that they name. Null if none responds. */
   public static @Nullable MemberReport collect(MemberProbe current, List<String> addresses)
@@ -53,8 +55,8 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       boolean votes = newest.voters().contains(member.id());
       members.add(
           own == null
-              ? new Member(member, votes, false, false, -1, MemberClock.UNKNOWN)
-              : new Member(member, votes, true, own.inTouch(), own.appliedIndex(), own.clock()));
+              ? new Member(member, votes, false, false, -1, MemberClock.UNKNOWN, "")
+              : new Member(member, votes, true, own.inTouch(), own.appliedIndex(), own.clock(), own.az()));
     }
     return new MemberReport(newest.leads() ? newest.memberId() : null, members);
   }

@@ -1,5 +1,6 @@
 package dev.stator.router.console.cluster;
 
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.admin.jobs.SplitKey;
 import dev.stator.admin.overview.ClusterOverview;
 import dev.stator.admin.overview.KeyspaceIndex;
@@ -41,10 +42,16 @@ final class ClusterActions {
         call -> {
           var spec = parser.apply(call);
           call.audit("description", spec.text());
+          boolean acceptZoneRisk = call.body().flag("acceptZoneRisk");
+          if (acceptZoneRisk) {
+            call.audit("acceptZoneRisk", "true");
+          }
           try {
-            var job = services.controlPlane().submit(spec);
+            var job = services.controlPlane().submit(spec, acceptZoneRisk);
             call.audit("job", Long.toString(job.jobId()));
             return ConsoleJson.of(JobView.of(job));
+          } catch (ZoneRiskException e) {
+            throw new ConsoleException(409, "ZoneRiskException", String.valueOf(e.getMessage()));
           } catch (ControlPlaneUnavailableException e) {
             throw ConsoleException.unavailable(
                 "The control plane did not respond, but it may have accepted the job. Check the Jobs page before you try again.");

@@ -42,14 +42,13 @@ record Problem(
 
   private static @Nullable String link(Finding.Check check) {
     return switch (check) {
-      case REACHABILITY, MEMBERS, CLOCKS, DISKS, LATENCY -> "#/cluster/nodes";
+      case REACHABILITY, MEMBERS, ZONES, CLOCKS, DISKS, LATENCY -> "#/cluster/nodes";
       case REPLICAS -> "#/cluster/partitions?problems=1";
       case LOAD -> "#/cluster/balancer";
       case FILES,
           CERTIFICATES,
           KEYS,
           POLICIES,
-          ZONES,
           VERSIONS,
           SETTINGS,
           QUOTAS,

@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The member may be dead, running or the leader. If it runs, it exits. Its ID is",
       "never reused. The removal is refused if the rest would have no majority.",
+      "It needs confirmation if one zone or member could then stop the control plane.",
       "It continues after Ctrl-C or a failover, and is safe to repeat.",
       "",
       "Example:",
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
     })
 final class RemoveMemberCommand implements Callable<Integer> {
   @Mixin private RemovalOptions options;
+  @Mixin private ZoneRiskOption zoneRisk;
 
   @Parameters(
       paramLabel = "MEMBER",
@@ -37,7 +39,7 @@ final class RemoveMemberCommand implements Callable<Integer> {
 
   private int run() throws InterruptedException {
     try (var admin = options.connect()) {
-      boolean removed = options.removals(admin).removeMember(memberId);
+      boolean removed = zoneRisk.confirm(accept -> options.removals(admin).removeMember(memberId, accept));
       options.printJson(MembershipJson.memberRemoval(memberId, removed));
       if (!removed) {
         throw new CommandFailure(

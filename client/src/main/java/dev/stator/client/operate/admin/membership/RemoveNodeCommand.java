@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The node may be running or dead. If it runs, it exits. Its ID is never reused.",
-      "The removal is refused if a partition would end up in fewer zones.",
+      "It needs confirmation if one zone could then stop a partition.",
       "After Ctrl-C the drain continues; repeat the command to finish the removal.",
       "",
       "Example:",
@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class RemoveNodeCommand implements Callable<Integer> {
   @Mixin private RemovalOptions options;
+  @Mixin private ZoneRiskOption zoneRisk;
 
   @Parameters(paramLabel = "NODE", description = "Node ID, as shown by 'stator cluster status'.")
   private String nodeId = "";
@@ -35,7 +36,7 @@ public final class RemoveNodeCommand implements Callable<Integer> {
 
   private int run() throws InterruptedException {
     try (var admin = options.connect()) {
-      var result = options.removals(admin).removeNode(nodeId);
+      var result = zoneRisk.confirm(accept -> options.removals(admin).removeNode(nodeId, accept));
       options.printJson(MembershipJson.nodeRemoval(nodeId, result));
       if (!result.removed()) {
         throw new CommandFailure(
