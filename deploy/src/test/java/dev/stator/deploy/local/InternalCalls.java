@@ -76,13 +76,14 @@ final class InternalCalls {
    * Only a partition's own leader proposes these commands, so no RPC carries them in these tests. A
    * node that is short of disk space also sends two of them. Late copies are harmless: trim_streams
    * names fixed positions of a deleted table, and apply compares the backlog with feed.limit again.
+   * A node whose disk fails sends stop_outvoted, and a late copy only causes another rebuild.
    */
   static final Set<String> NEVER_SENT =
       names(
           """
           adopt adopt_begin adopt_cancel adopt_outcomes adopt_rows adopt_settled expire feed.limit
           freeze indexes_shipped list_expiries prepare_split raise_semantics_version raise_shard_floor
-          reindex roll_shards skip_sequence_numbers split split_done
+          reindex roll_shards skip_sequence_numbers split split_done stop_outvoted
           transaction.expire_ledger trim_receipts trim_streams verify
           """);
 

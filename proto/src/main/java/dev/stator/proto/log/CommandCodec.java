@@ -87,6 +87,7 @@ public final class CommandCodec {
               .setMapVersion(mapVersion);
       case ReplicaCommand replica -> message.setReplica(ReplicaCommandCodec.toMessage(replica));
       case TransactionCommand step -> message.setTransaction(TransactionCodec.toMessage(step));
+      case LogCommand.StopOutvoted(var nodeId) -> message.setStopOutvoted(nodeId);
       case LogCommand.Verify(var verifyId) ->
           message.setVerify(VerifyCommand.newBuilder().setVerifyId(verifyId));
       case LogCommand.PrepareSplit(var jobId, var at) ->
@@ -189,6 +190,7 @@ public final class CommandCodec {
                   message.getSetTableAccess().getMapVersion());
           case REPLICA -> ReplicaCommandCodec.fromMessage(message.getReplica());
           case TRANSACTION -> TransactionCodec.fromMessage(message.getTransaction());
+          case STOP_OUTVOTED -> new LogCommand.StopOutvoted(message.getStopOutvoted());
           case VERIFY -> new LogCommand.Verify(message.getVerify().getVerifyId());
           case PREPARE_SPLIT ->
               new LogCommand.PrepareSplit(

@@ -1,5 +1,6 @@
 package dev.stator.proto.log;
 
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.RecordIds;
 import dev.stator.model.bulkput.SettledRecords;
@@ -77,6 +78,7 @@ public record LogCommand(
           DropTable,
           SetTableAccess,
           Verify,
+          StopOutvoted,
           PrepareSplit,
           Split,
           SplitDone,
@@ -235,6 +237,17 @@ public record LogCommand(
    * @param verifyId negative for a scrub, which reads at a limited rate
    */
   public record Verify(long verifyId) implements Body {}
+
+  /**
+   * Stops the replica on a node when it reaches this entry, and changes no state. The node proposes
+   * it if it cannot record on its own disk that the replica was outvoted.
+   */
+  public record StopOutvoted(String nodeId) implements Body {
+    @Override
+    public int minSemanticsVersion() {
+      return ScrubSettings.COPIES_SINCE_VERSION;
+    }
+  }
 
   /**
    * Starts tracking count changes at and after a key, so that a split there need not count rows

@@ -203,6 +203,7 @@ class LogCommandGoldenTest {
     check("load rows", LoadRows.of(TABLE_ID, List.of(new LoadRows.Row(START, ITEM))));
     replicaCommands();
     check("verify", new LogCommand.Verify(1));
+    check("stop outvoted", new LogCommand.StopOutvoted("n1"));
     check("expire", new LogCommand.Expire(List.of(new LogCommand.Expiring(START, 1000))));
     check("list expiries", new LogCommand.ListExpiries(TABLE_ID, 1, 2));
     check(

@@ -93,7 +93,7 @@ class ReportChangesCodecTest {
         new SnapshotProgress(false, "s", values[18], 10, ""),
         values[19] == 0 ? 1 : 2,
         values[20] == 0,
-        new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22])),
+        new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22]), values[21] == 1),
         values[22] == 0 ? FaultCause.OTHER : FaultCause.missingKey(7),
         values[22] == 0 ? VoterTransition.NONE : VoterTransition.of(List.of("n4"), List.of("n3")));
   }

@@ -228,7 +228,7 @@ public final class NodeOrderHandler implements NodeOrders {
     if (dispute) {
       replica.state().digests().dispute(other, "another replica's");
     }
-    return replica.state().digests().upTo(other.index());
+    return replica.state().independentDigest(other.index());
   }
 
   @Override

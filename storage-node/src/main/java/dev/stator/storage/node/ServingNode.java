@@ -1,5 +1,7 @@
 package dev.stator.storage.node;
 
+import dev.stator.storage.scrub.OutvotedRecorder;
+import dev.stator.storage.scrub.CopyConfirmer;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.model.capacity.Limits;
@@ -99,6 +101,7 @@ final class ServingNode implements AutoCloseable {
   private final SnapshotFetcher fetcher;
   private final NodeScrubber scrubber;
   private final DisputeResolver disputes;
+  private final OutvotedRecorder outvoted;
   private final DiskGuard disk;
   private final LeaderEviction eviction;
   private final ClockGuard clock;
@@ -264,6 +267,9 @@ final class ServingNode implements AutoCloseable {
     this.disputes = new DisputeResolver(identity.nodeId(), replicas, channels);
     all.add(scrubber);
     all.add(disputes);
+    all.add(new CopyConfirmer(replicas, disputes, channels));
+    this.outvoted = new OutvotedRecorder(replicas, channels);
+    all.add(outvoted);
     if (encryption != null) {
       all.add(encryption);
     }
@@ -335,6 +341,7 @@ final class ServingNode implements AutoCloseable {
     state.replayWithoutKeys(lostKeys.replayOf(partitionId, replicas.map()));
     scrubber.attach(state);
     disputes.attach(state);
+    outvoted.attach(partitionId, state);
     return state;
   }
 

@@ -75,6 +75,14 @@ final class EntryApplier {
                   return new Outcome.Done();
                 })
             .allowedWhileFrozen());
+    commands.add(
+        CommandSpec.of(
+                LogCommand.StopOutvoted.class,
+                (_, stop, _) -> {
+                  verifications.outvoted(stop.nodeId());
+                  return new Outcome.Done();
+                })
+            .allowedWhileFrozen());
     core.open(commands, parent);
     commands.seal();
   }

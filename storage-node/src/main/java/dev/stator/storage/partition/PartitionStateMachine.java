@@ -1,5 +1,8 @@
 package dev.stator.storage.partition;
 
+import dev.stator.proto.node.RunningDigest;
+import dev.stator.model.settings.ScrubSettings;
+import dev.stator.storage.verify.CopyStatus;
 import dev.stator.model.feed.SkewPeriod;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.ReplicaVersion;
@@ -62,6 +65,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private final StoreOpener opener;
   private final Verifications verifications;
   private final DigestHistory digests;
+  private final CopyStatus copy;
   private final ValueCodec codec;
   private final LogKeys logKeys;
   private final ApplyMeter meter = new ApplyMeter();
@@ -86,6 +90,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     this.logKeys = new LogKeys(environment.folder());
     this.opener = new StoreOpener(environment);
     this.digests = new DigestHistory(environment.partitionId(), environment.folder());
+    this.copy = new CopyStatus(environment.folder());
     this.verifications =
         new Verifications(environment.background(), environment.onFault(), System::nanoTime);
   }
@@ -154,6 +159,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
         boolean unused = store.position().index() < 0 || store.isBase();
         logKeys.open(unused && !store.keys().hasPlainValues(), codec.clusterKeyId());
       }
+      copy.reset();
       var opened =
           new EntryApplier(
               environment, new PartitionCore(store, features, reader), digests, replay);
@@ -470,6 +476,22 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
 
   public DigestHistory digests() {
     return digests;
+  }
+
+  public CopyStatus copy() {
+    return copy;
+  }
+
+  /** Whether this replica's rows may not outvote another's. See {@link CopyStatus}. */
+  public boolean isUnconfirmedCopy() {
+    return semanticsVersion >= ScrubSettings.COPIES_SINCE_VERSION && copy.rowsUnconfirmed();
+  }
+
+  /** Like {@link DigestHistory#upTo}, but unknown while the digest may not outvote another. */
+  public RunningDigest independentDigest(long index) {
+    return isUnconfirmedCopy() && copy.digestUnconfirmed()
+        ? RunningDigest.UNKNOWN
+        : digests.upTo(index);
   }
 
   public StoredPosition applied() {

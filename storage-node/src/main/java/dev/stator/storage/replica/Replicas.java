@@ -458,7 +458,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
         markOutvoted(partitionId);
       } catch (IOException e) {
         LOG.error(
-            "Partition {} could not be marked as outvoted. The node keeps trying; check its disk, and do not restart it until the replica is rebuilt",
+            "Partition {} could not be marked as outvoted. The node keeps trying, and asks the other replicas to record it. Check its disk",
             partitionId,
             e);
       }
@@ -482,6 +482,11 @@ public final class Replicas implements ItemExchange, AutoCloseable {
         LOG.debug("Partition {} is not marked as outvoted yet", partitionId, e);
       }
     }
+  }
+
+  /** Returns the partitions whose outvoted replica has no durable marker. */
+  public Set<Long> unmarkedOutvoted() {
+    return Set.copyOf(unmarked);
   }
 
   /** Lets an outvoted replica open again. */

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica that differs from a majority stops, and is rebuilt. Any other replica disputes the
  * digests that differ from its own, which is how a leader learns that it has diverged. It serves
- * again once a majority agrees with it. In a tie both sides wait.
+ * again once a majority agrees with it. In a tie both sides wait. A copy of another
+ * replica has no vote until a majority has agreed with its digest.
  */
 public final class DisputeResolver implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(DisputeResolver.class);
@@ -119,6 +120,13 @@ public final class DisputeResolver implements FeatureService {
     return !history.isDisputed();
   }
 
+  /** Whether a majority of the voters has this replica's digest at some entry. */
+  boolean agreesWithMajority(Partition partition) {
+    var voters = partition.log().status().voters();
+    var comparisons = voters.stream().flatMap(voter -> compare(partition, voter).stream()).toList();
+    return newestAgreed(comparisons, voters.size() / 2 + 1).isPresent();
+  }
+
   /** Returns the newest digest that this replica shares with a majority. */
   private static Optional<RunningDigest> newestAgreed(List<Comparison> comparisons, int majority) {
     return comparisons.stream()
@@ -134,7 +142,7 @@ public final class DisputeResolver implements FeatureService {
     var history = partition.state().digests();
     var newest = history.upTo(Long.MAX_VALUE);
     var other =
-        voter.equals(nodeId) ? newest : call(partition, voter, newest, /* dispute= */ false);
+        voter.equals(nodeId) ? partition.state().independentDigest(newest.index()) : call(partition, voter, newest, /* dispute= */ false);
     var own = history.upTo(other.index());
     return own.index() >= 0 && own.index() == other.index()
         ? Optional.of(new Comparison(voter, own, other.digest()))

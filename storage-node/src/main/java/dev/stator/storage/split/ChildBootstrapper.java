@@ -1,5 +1,6 @@
 package dev.stator.storage.split;
 
+import java.nio.file.Files;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.failpoint.Failpoint;
@@ -77,6 +78,9 @@ final class ChildBootstrapper implements ChildReplicas {
     SplitCheckpoint.copy(parent.folder().base(child.childId()), folder.current());
     if (parent.state().digests().isDisputed()) {
       DurableFile.replace(folder.disputed(), new byte[0]); // the child inherits the digest
+    }
+    if (Files.exists(parent.folder().copied())) {
+      folder.markCopied(); // and the rows
     }
     var store = PartitionStore.openChild(folder.current(), node.resources());
     try {

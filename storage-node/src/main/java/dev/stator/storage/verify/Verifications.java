@@ -1,5 +1,7 @@
 package dev.stator.storage.verify;
 
+import java.io.IOException;
+import java.util.OptionalLong;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredRange;
@@ -77,6 +79,11 @@ public final class Verifications {
   private final Map<Long, Verified> results = new LinkedHashMap<>();
   private final Map<Long, Task> tasks = new HashMap<>();
   private volatile Executor scrubExecutor;
+  private volatile Consumer<String> onOutvoted = _ -> {};
+
+  /** The ID of the last pass that has finished on the current store. */
+  private OptionalLong latestId = OptionalLong.empty();
+
   private volatile LongConsumer scrubThrottle = _ -> {};
 
   /**
@@ -97,6 +104,16 @@ public final class Verifications {
   public void scrubWith(Executor executor, LongConsumer throttleBytes) {
     scrubExecutor = executor;
     scrubThrottle = throttleBytes;
+  }
+
+  /** Sets the listener of {@link #outvoted}. It runs during apply, and may throw to stop that. */
+  public void onOutvoted(Consumer<String> listener) {
+    onOutvoted = listener;
+  }
+
+  /** Reports a log entry which says that the replica on a node differs from a majority. */
+  public void outvoted(String nodeId) {
+    onOutvoted.accept(nodeId);
   }
 
   private static boolean isScrub(long verifyId) {
@@ -163,9 +180,21 @@ public final class Verifications {
     return results.get(verifyId);
   }
 
+  public synchronized OptionalLong latestId() {
+    return latestId;
+  }
+
+  /** Records that all replicas agreed in a pass, unless a snapshot may have replaced the store. */
+  public synchronized void confirm(long verifyId, CopyStatus copy) throws IOException {
+    if (latestId.equals(OptionalLong.of(verifyId))) {
+      copy.confirmRows();
+    }
+  }
+
   /** Cancels all passes, so that closing the store waits only for steps that are running now. */
   public synchronized void cancelAll() {
     List.copyOf(tasks.values()).forEach(this::cancel);
+    latestId = OptionalLong.empty();
   }
 
   private synchronized void cancel(Task task) {
@@ -229,6 +258,9 @@ public final class Verifications {
 
   private synchronized void endStep(Task task, boolean more, @Nullable Verified result) {
     task.stepping = false;
+    if (result != null && !task.cancelled) {
+ latestId = OptionalLong.of(task.verifyId);
+}
     if (task.cancelled) {
       task.pass.close();
     } else if (!more) {

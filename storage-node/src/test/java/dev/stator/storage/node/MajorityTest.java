@@ -1,5 +1,6 @@
 package dev.stator.storage.node;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -126,6 +127,106 @@ class MajorityTest extends StorageNodesFixture {
     stopNode("nc");
     recoverFromNb();
     assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void anOutvotedReplicaWithoutAMarkerStopsAgainAfterARestart() throws Exception {
+    createPartition();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.COPIES_SINCE_VERSION));
+    writeAndVerify();
+    lead("na");
+    var marker = new ReplicaFolder(root.resolve("B/partitions/1")).outvoted();
+    var obstacles = List.of(marker, marker.resolveSibling("outvoted.new"));
+    for (var path : obstacles) {
+      Files.createSymbolicLink(path, root.resolve("missing/file"));
+    }
+    long commands = replica("na").commandsApplied();
+    client("nb").stopReplica(FencingToken.NONE, 1, "its rows differ");
+    Await.until("the log records it", () -> replica("na").commandsApplied() > commands);
+    stopNode("nb");
+    for (var path : obstacles) {
+      Files.delete(path);
+    }
+
+    startNode("B");
+    Await.until(
+        "nb has stopped again",
+        () -> client("nb").status().replicas().stream().anyMatch(each -> each.fault().contains("differ from the majority")));
+    assertFalse(replica("nb").alive());
+
+    rebuild("nb");
+    lead("nb");
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void aRecoveryCanChooseAReplicaThatTheLogRecordsAsOutvoted() throws Exception {
+    createPartition();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.COPIES_SINCE_VERSION));
+    writeAndVerify();
+    lead("na");
+    propose(new LogCommand.StopOutvoted("nb"));
+    Await.until("nb has stopped", () -> !replica("nb").alive());
+    stopNode("na");
+    stopNode("nc");
+    recoverFromNb();
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void aCopyIsUnconfirmedUntilAllVotersHaveItsRows() throws Exception {
+    createPartition();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.COPIES_SINCE_VERSION));
+    writeAndVerify();
+    stopNode("na");
+    Tamper.changeRow(new ReplicaFolder(root.resolve("A/partitions/1")).current());
+    startNode("A");
+    lead("na");
+    rebuild("nc");
+    stopNode("nc");
+    startNode("C");
+    lead("nc");
+    assertTrue(replica("nc").progress().unconfirmedCopy());
+    assertFalse(replica("na").progress().unconfirmedCopy());
+
+    Await.until(
+        "a verification", () -> client(leader()).verify(FencingToken.NONE, 1, 7).order() instanceof OrderResult.Done);
+    assertEquals(digest(1, "na", 7), digest(1, "nc", 7), "the snapshot has the wrong row");
+    assertNotEquals(digest(1, "nb", 7), digest(1, "nc", 7));
+    split(1, 1, Commands.row(Commands.TABLE, "before"), 2);
+    Await.until(
+        "the child is an unconfirmed copy too",
+        () -> client("nc").status().replicas().stream().filter(each -> each.progress().unconfirmedCopy()).count() == 2);
+  }
+
+  @Test
+  void aCopyVotesOnceAllVotersAgree() throws Exception {
+    createPartition();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.COPIES_SINCE_VERSION));
+    writeAndVerify();
+    lead("na");
+    rebuild("nc");
+    var newest = new RunningDigest(Long.MAX_VALUE, 0);
+    stopNode("nb");
+    stopNode("nc");
+    startNode("C");
+    put("after", 2);
+    assertEquals(RunningDigest.UNKNOWN, client("nc").compareDigest(1, newest, false));
+
+    startNode("B");
+    Await.until("its digest counts", () -> client("nc").compareDigest(1, newest, false).index() >= 0);
+    assertTrue(replica("nc").progress().unconfirmedCopy());
+    assertVerifiedEqual(7, 3);
+    Await.until("its rows count", () -> !replica("nc").progress().unconfirmedCopy());
+    assertFalse(Files.exists(new ReplicaFolder(root.resolve("C/partitions/1")).copied()));
+  }
+
+  private void rebuild(String id) {
+    changeVoters(peers().stream().filter(peer -> !peer.nodeId().equals(id)).toList());
+    assertEquals(new OrderResult.Done(), client(id).removeReplica(token(id), 1));
+    assertEquals(
+        new OrderResult.Done(), client(id).createReplica(token(id), partition(), List.of(), false));
+    changeVoters(peers());
   }
 
   @Test

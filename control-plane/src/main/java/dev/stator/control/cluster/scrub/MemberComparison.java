@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.scrub;
 
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.cluster.membership.ControlPlaneGroup;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;

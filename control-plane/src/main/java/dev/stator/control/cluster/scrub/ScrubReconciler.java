@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.scrub;
 
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -77,7 +78,7 @@ public final class ScrubReconciler implements Reconciler {
     var busy = new HashSet<String>();
     running.values().forEach(busy::addAll);
     var work = new ArrayList<Work>();
-    for (String key : schedule.due(metadata.image())) {
+    for (String key : schedule.due(metadata.image(), this::hasUnconfirmedCopy)) {
       if (key.equals(MetadataState.MEMBERS_EQUAL_KEY)) {
         work.add(new Work(key, context -> scrub(context, key, List.of(), members)));
         continue;
@@ -99,6 +100,16 @@ public final class ScrubReconciler implements Reconciler {
       }
     }
     return work;
+  }
+
+  private boolean hasUnconfirmedCopy(PartitionRecord partition) {
+    for (String nodeId : partition.replicas()) {
+      var replica = reports.replica(nodeId, partition.partitionId());
+      if (replica != null && replica.progress().unconfirmedCopy()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isReady(Metadata metadata, PartitionRecord partition) {
@@ -145,25 +156,8 @@ public final class ScrubReconciler implements Reconciler {
       return DigestTally.NONE;
     }
     var nodes = partition.replicas().stream().map(known::get).filter(Objects::nonNull).toList();
-    var tally =
-        new DigestTally(
-            partition.replicas().size(),
-            MajorityCheck.scrub(
-                orders, leader, nodes, id, () -> !ScrubSchedule.isEnabled(map.get())));
-    if (tally.result() == DigestTally.Result.DIFFERENT) {
-      LOG.error(
-          "The scrub found different rows in partition {}. Digests: {}. Replicas to rebuild: {}",
-          id,
-          tally.digests(),
-          tally.outvoted());
-    }
-    for (var node : nodes) {
-      if (tally.outvoted().contains(node.nodeId())) {
-        orders.stopReplica(
-            node, id, "the scrub found that its rows differ from the majority " + tally.majority());
-      }
-    }
-    return tally;
+    return MajorityCheck.scrub(
+        orders, leader, nodes, partition, () -> !ScrubSchedule.isEnabled(map.get()));
   }
 
   public Collector metrics(String memberId) {

@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.scrub;
 
+import java.util.function.Predicate;
 import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
@@ -65,8 +66,10 @@ final class ScrubSchedule {
   /**
    * Returns the property keys that are due, oldest first. Retries come last, so they delay no other
    * scrub.
+   *
+   * @param isDueEarly tests whether a partition is due before its interval has passed
    */
-  synchronized List<String> due(ClusterImage image) {
+  synchronized List<String> due(ClusterImage image, Predicate<PartitionRecord> isDueEarly) {
     long now = nanoTime.getAsLong();
     if (!isEnabled(image)
         || now - startNanos < ScrubSettings.intervalAtMost(image, START_DELAY).toNanos()) {
@@ -77,8 +80,8 @@ final class ScrubSchedule {
     long intervalMillis = ScrubSettings.INTERVAL.get(image).toMillis();
     var due =
         image.partitions().values().stream()
+            .filter(each -> ageMillis(image, key(each), nowMillis) >= intervalMillis || isDueEarly.test(each))
             .map(ScrubSchedule::key)
-            .filter(key -> ageMillis(image, key, nowMillis) >= intervalMillis)
             .collect(Collectors.toCollection(HashSet::new));
     if (ageMillis(image, MetadataState.MEMBERS_EQUAL_KEY, nowMillis)
         >= Math.min(intervalMillis, MEMBER_INTERVAL.toMillis())) {

@@ -23,13 +23,15 @@ public final class JobReconciler implements Reconciler {
   private final MoveSteps moves;
   private final TransferSteps transfers;
   private final DrainSteps drains;
+  private final SourceComparisons comparisons;
 
   public JobReconciler(NodeReports reports, PartitionLeaders leaders, LongSupplier nanoTime) {
     this.stalls = new StalledJobs(nanoTime);
     this.splits = new SplitSteps(reports, leaders, stalls);
     this.mergesBegun = new StalledJobs(nanoTime);
-    this.merges = new MergeSteps(reports, leaders, stalls, mergesBegun);
-    this.moves = new MoveSteps(reports, leaders, stalls, nanoTime);
+    this.comparisons = new SourceComparisons(reports);
+    this.merges = new MergeSteps(reports, leaders, stalls, mergesBegun, comparisons);
+    this.moves = new MoveSteps(reports, leaders, stalls, comparisons, nanoTime);
     this.transfers = new TransferSteps(leaders, stalls);
     this.drains = new DrainSteps(reports, stalls);
   }
@@ -38,6 +40,7 @@ public final class JobReconciler implements Reconciler {
   public List<Work> due(Metadata metadata) {
     stalls.retainOnly(metadata.jobs().keySet());
     mergesBegun.retainOnly(metadata.jobs().keySet());
+    comparisons.retainOnly(metadata.jobs().keySet());
     moves.retainOnly(metadata.jobs().keySet());
     var work = new ArrayList<Work>();
     for (var job : JobQueue.runnable(metadata)) {

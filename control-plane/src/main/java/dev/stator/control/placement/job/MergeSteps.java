@@ -37,14 +37,16 @@ final class MergeSteps {
   private final NodeReports reports;
   private final PartitionLeaders leaders;
   private final StalledJobs stalls;
+  private final SourceComparisons comparisons;
 
   /** When work on each merge started. */
   private final StalledJobs begun;
 
-  MergeSteps(NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, StalledJobs begun) {
+  MergeSteps(NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, StalledJobs begun, SourceComparisons comparisons) {
     this.reports = reports;
     this.leaders = leaders;
     this.stalls = stalls;
+    this.comparisons = comparisons;
     this.begun = begun;
   }
 
@@ -59,7 +61,16 @@ final class MergeSteps {
     if (left == null || !Objects.equals(left.end(), right.start())) {
       return JobUpdates.failed(context, job, "The partitions are no longer adjacent.");
     }
-    var answer = orderMerge(context, image, job, left, right);
+    var compared = comparisons.compare(context, image, job, right, /* leaving= */ "");
+    if (compared instanceof OrderResult.Working) {
+      return true;
+    }
+    // An earlier leader may have begun the merge, so a difference cancels it through the log.
+    boolean differs = compared instanceof OrderResult.Impossible;
+    var answer = orderMerge(context, image, job, left, right, differs);
+    if (differs && answer instanceof OrderResult.Impossible) {
+      answer = compared;
+    }
     if (answer instanceof OrderResult.Refused(var reason)) {
       // The node has rejected the token, so an earlier order may still take effect.
       JobUpdates.progress(context, job, "waits for the partition's leader: " + reason);
@@ -76,12 +87,12 @@ final class MergeSteps {
       ClusterImage image,
       JobRecord job,
       PartitionRecord left,
-      PartitionRecord right)
+      PartitionRecord right, boolean differs)
       throws InterruptedException {
     return PolledOperation.poll(
         context.scheduler(),
         () -> {
-          boolean cancel = mustCancel(image, job, left, right);
+          boolean cancel = mustCancel(image, job, left, right, differs);
           return leaders.order(
               image,
               left,
@@ -95,14 +106,14 @@ final class MergeSteps {
    * resume, so the merge must be repeated.
    */
   private boolean mustCancel(
-      ClusterImage image, JobRecord job, PartitionRecord left, PartitionRecord right) {
+      ClusterImage image, JobRecord job, PartitionRecord left, PartitionRecord right, boolean differs) {
     if (PartitionRecovery.isRefilling(image.propertySet(), right.partitionId())
         || CopyBack.overlaps(image.propertySet(), right.range())) {
       return true;
     }
     var recovery = PartitionRecovery.of(image.propertySet(), left.partitionId());
     return (recovery == null || recovery.phase() == PartitionRecovery.Phase.DONE)
-        && (begun.stalledFor(job.jobId(), TIMEOUT) || delaysRepair(job, left, right));
+        && (differs || begun.stalledFor(job.jobId(), TIMEOUT) || delaysRepair(job, left, right));
   }
 
   /** The balancer's merges are optional, so they give way when a replica's node falls silent. */

@@ -62,17 +62,19 @@ final class MoveSteps {
   private final JobAdmission admission;
   private final PartitionLeaders leaders;
   private final StalledJobs stalls;
+  private final SourceComparisons comparisons;
   private final StalledJobs unreachableTargets;
   private final StalledJobs vectorWaits;
   private final Map<Long, MoveProgress> progressByJob = new ConcurrentHashMap<>();
   private final Map<Long, CopyState> copyStates = new ConcurrentHashMap<>();
 
   MoveSteps(
-      NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, LongSupplier nanoTime) {
+      NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, SourceComparisons comparisons, LongSupplier nanoTime) {
     this.reports = reports;
     this.admission = new JobAdmission(reports);
     this.leaders = leaders;
     this.stalls = stalls;
+    this.comparisons = comparisons;
     this.unreachableTargets = new StalledJobs(nanoTime);
     this.vectorWaits = new StalledJobs(nanoTime);
   }
@@ -206,6 +208,16 @@ final class MoveSteps {
       var verifying = otherVerifyingNode(context, metadata.image(), move, partition);
       if (verifying != null) {
         return awaitVectorIndexes(context, job, verifying);
+      }
+      // A rebuild deletes no running replica, and must not wait.
+      if (reports.alive(move.from())) {
+        var compared = comparisons.compare(context, metadata.image(), job, partition, move.from());
+        if (compared instanceof OrderResult.Impossible(var difference)) {
+          return JobUpdates.failed(context, job, difference);
+        }
+        if (compared instanceof OrderResult.Working) {
+          return true;
+        }
       }
       JobUpdates.progress(context, job, "copies to " + move.to());
       copyStates.put(job.jobId(), new CopyState(context.term(), true));

@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.scrub;
 
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,25 @@ class ScrubReconcilerTest extends ControlPlaneFixture {
   @BeforeEach
   void start() throws InterruptedException {
     cluster(3);
+  }
+
+  @Test
+  void aReplicaAndItsUnconfirmedCopyOutvoteNoOther() throws InterruptedException {
+    nodes.changeRows("n1", 1, 77);
+    nodes.changeRows("n2", 1, 77);
+    nodes.markCopy("n2", 1);
+    runAll(newLeader());
+    assertEquals(List.of(), stopped());
+  }
+
+  @Test
+  void aPartitionWithAnUnconfirmedCopyIsScrubbedEarly() throws InterruptedException {
+    var scrub = newLeader();
+    runAll(scrub);
+    nodes.markCopy("n2", 1);
+    control.rounds(1);
+    pass(Duration.ofMinutes(1));
+    assertEquals(1, runAll(scrub));
   }
 
   @Test

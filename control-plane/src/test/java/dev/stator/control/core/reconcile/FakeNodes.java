@@ -72,6 +72,7 @@ public final class FakeNodes implements OrderClient {
   private final Set<String> untrustedClocks = new HashSet<>();
   private final Set<String> left = new HashSet<>();
   private final Map<String, Long> changedDigests = new HashMap<>();
+  private final Set<String> copies = new HashSet<>();
   private Runnable onVerify = () -> {};
   private int answersLate;
   private @Nullable OrderResult answerToChange;
@@ -148,6 +149,11 @@ public final class FakeNodes implements OrderClient {
   /** The replica has other rows until it is rebuilt. */
   public synchronized void changeRows(String nodeId, long partitionId, long digest) {
     changedDigests.put(nodeId + "/" + partitionId, digest);
+  }
+
+  /** Makes a replica report that it is an unconfirmed copy. */
+  public synchronized void markCopy(String nodeId, long partitionId) {
+    copies.add(nodeId + "/" + partitionId);
   }
 
   public synchronized void onVerify(Runnable action) {
@@ -595,7 +601,7 @@ public final class FakeNodes implements OrderClient {
                   SnapshotProgress.NONE,
                   ClusterVersion.OLDEST,
                   verifyingVectors.contains(nodeId),
-                  ReplicaProgress.UNKNOWN)
+new ReplicaProgress(-1, false, List.of(), copies.contains(nodeId + "/" + partitionId)))
               .withTransition(group == null ? VoterTransition.NONE : group.transition));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {

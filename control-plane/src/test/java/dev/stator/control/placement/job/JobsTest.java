@@ -433,6 +433,30 @@ class JobsTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aMoveCopiesNoReplicaWhoseRowsDiffer() throws InterruptedException {
+    cluster(4);
+    String leader = String.valueOf(group(1).leader);
+    nodes.changeRows(leader, 1, 77);
+    var move = submit(new JobSpec.Move(1, leader.equals("n2") ? "n3" : "n2", "n4"));
+    control.settle();
+    assertTrue(job(move).why().contains("the replica on " + leader + " has been"), job(move).why());
+    assertWell(1, Set.of("n1", "n2", "n3"), "the leader was rebuilt");
+  }
+
+  @Test
+  void aMergeCopiesNoReplicaWhoseRowsDiffer() throws InterruptedException {
+    cluster(3);
+    nodes.changeRows(String.valueOf(group(2).leader), 2, 77);
+    var merge = submit(new JobSpec.Merge(1, 2));
+    control.settle();
+    assertTrue(job(merge).why().contains("partition 2 have different rows"), job(merge).why());
+
+    var again = submit(new JobSpec.Merge(1, 2));
+    control.settle();
+    assertEquals(State.DONE, job(again).state());
+  }
+
+  @Test
   void aDeadNodesReplicasAreRebuiltByADrain() throws InterruptedException {
     cluster(4);
     nodes.stop("n2", true);

@@ -23,7 +23,14 @@ public record PartitionVerdict(
   public sealed interface ReplicaAnswer {
     String nodeId();
 
-    record Digest(String nodeId, long index, long digest, long rows) implements ReplicaAnswer {}
+    /**
+     * @param unconfirmedCopy whether the rows may only repeat another replica's, and so do not vote
+     */
+    record Digest(String nodeId, long index, long digest, long rows, boolean unconfirmedCopy) implements ReplicaAnswer {
+      public Digest(String nodeId, long index, long digest, long rows) {
+        this(nodeId, index, digest, rows, false);
+      }
+    }
 
     /** The replica's store is unreadable. */
     record Broken(String nodeId, String reason) implements ReplicaAnswer {}
@@ -50,7 +57,7 @@ public record PartitionVerdict(
     var counts = new HashMap<List<Long>, Integer>();
     for (var replica : replicas) {
       if (replica instanceof ReplicaAnswer.Digest digest) {
-        counts.merge(content(digest), 1, Integer::sum);
+        counts.merge(content(digest), digest.unconfirmedCopy() ? 0 : 1, Integer::sum);
       }
     }
     List<Long> right = majority(counts);
@@ -77,7 +84,7 @@ public record PartitionVerdict(
     for (var replica : replicas) {
       if (replica instanceof ReplicaAnswer.Digest && different.contains(replica.nodeId())) {
         differing.add(replica.nodeId());
-      } else if (replica instanceof ReplicaAnswer.Digest) {
+      } else if (replica instanceof ReplicaAnswer.Digest digest && !digest.unconfirmedCopy()) {
         right++;
       }
     }

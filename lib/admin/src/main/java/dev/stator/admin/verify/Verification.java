@@ -154,10 +154,27 @@ public final class Verification {
         pending.add(executor.submit(request));
       }
       var answers = pending.stream().map(Verification::get).filter(Objects::nonNull).toList();
-      return lost.get()
-          ? null
-          : new PartitionVerdict(partition.partitionId(), index, answers, null);
+      return lost.get() ? null : verdict(partition.partitionId(), index, answers);
     }
+  }
+
+  /** If the replicas differ, asks which of them are copies. */
+  private PartitionVerdict verdict(long partitionId, long index, List<ReplicaAnswer> answers) {
+    var verdict = new PartitionVerdict(partitionId, index, answers, null);
+    if (verdict.different().isEmpty()) {
+      return verdict;
+    }
+    var snapshot = admin.snapshot();
+    var marked = new ArrayList<ReplicaAnswer>();
+    for (var answer : answers) {
+      var report = snapshot.replica(answer.nodeId(), partitionId);
+      marked.add(
+          answer instanceof ReplicaAnswer.Digest own
+                  && (report == null || report.progress().unconfirmedCopy())
+              ? new ReplicaAnswer.Digest(own.nodeId(), own.index(), own.digest(), own.rows(), true)
+              : answer);
+    }
+    return new PartitionVerdict(partitionId, index, marked, null);
   }
 
   /**
@@ -251,7 +268,7 @@ public final class Verification {
       }
       if (outvoted.isEmpty() && !verdict.different().isEmpty()) {
         lines.add(
-            "partition %d: no replica was stopped; --repair only stops readable replicas that differ from a majority"
+            "partition %d: no replica was stopped; --repair only stops readable replicas that differ from a majority, in which unconfirmed copies do not count"
                 .formatted(verdict.partitionId()));
       }
     }

@@ -20,6 +20,19 @@ class PartitionVerdictTest {
   }
 
   @Test
+  void aReplicaAndItsUnconfirmedCopyOutvoteNoOther() {
+    var copy = new ReplicaAnswer.Digest("n3", 1, 5, 7, /* unconfirmedCopy= */ true);
+    var source = new ReplicaAnswer.Digest("n1", 1, 5, 7);
+    var other = new ReplicaAnswer.Digest("n2", 1, 6, 7);
+    var tie = new PartitionVerdict(3, 1, List.of(source, other, copy), null);
+    assertEquals(List.of(), tie.outvoted());
+    assertEquals(List.of("n1", "n2", "n3"), tie.different());
+
+    var third = new ReplicaAnswer.Digest("n1", 1, 6, 7);
+    assertEquals(List.of("n3"), new PartitionVerdict(3, 1, List.of(third, other, copy), null).outvoted());
+  }
+
+  @Test
   void equalDigestsAreEqual() {
     var verdict = verdict(digest("n1", SAME), digest("n2", SAME), digest("n3", SAME));
     assertTrue(verdict.equal());

@@ -9,6 +9,12 @@ public final class ScrubSettings {
   /** The first version in which a majority decides which replica or member is correct. */
   public static final int SINCE_VERSION = 3;
 
+  /**
+   * The first version in which a copy of a replica has no vote in a comparison until it is
+   * confirmed, and in which the log can record that a replica was outvoted.
+   */
+  public static final int COPIES_SINCE_VERSION = 6;
+
   public static final ClusterSetting<Boolean> ENABLED =
       ClusterSetting.flag(
           "scrub.enabled",

@@ -169,7 +169,7 @@ public final class RpcRules {
         .allow("FlushReplica", STORAGE_NODE)
         .audited("StopReplica", CONTROL_PLANE, ADMIN)
         .allow("CompareDigest", STORAGE_NODE)
-        .allow("DigestAt", CONTROL_PLANE, ADMIN)
+        .allow("DigestAt", CONTROL_PLANE, ADMIN, STORAGE_NODE)
         .allow("Status", CONTROL_PLANE, ADMIN)
         .allow("SeesLeader", STORAGE_NODE)
         .allow("FetchSnapshot", STORAGE_NODE);

@@ -75,6 +75,15 @@ public final class ReplicaFolder {
     DurableFile.replace(outvoted(), new byte[0]);
   }
 
+  /** Returns the marker of a replica whose rows came from a snapshot, and were not compared since. */
+  public Path copied() {
+    return root.resolve("copied");
+  }
+
+  public void markCopied() throws IOException {
+    DurableFile.replace(copied(), new byte[0]);
+  }
+
   public Path incoming() {
     return root.resolve("incoming");
   }
@@ -224,10 +233,11 @@ public final class ReplicaFolder {
   }
 
   /**
-   * Makes a complete, durable directory the current store. The previous store must be closed, and
-   * is deleted.
+   * Makes a complete, durable copy of another replica the current store. The previous store must be
+   * closed, and is deleted.
    */
   public void adopt(Path store) throws IOException {
+    markCopied();
     var former = current();
     var next = next();
     DurableFile.delete(next);

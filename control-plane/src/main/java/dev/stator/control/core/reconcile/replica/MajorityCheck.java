@@ -1,5 +1,6 @@
 package dev.stator.control.core.reconcile.replica;
 
+import java.util.function.LongSupplier;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
@@ -42,39 +43,31 @@ public final class MajorityCheck {
       return false;
     }
     long verifyId = RANDOM.nextLong() & Long.MAX_VALUE;
-    var pollers = start(orders, leader, others, id, verifyId);
+    var pollers = start(orders, leader, others, id, verifyId, System::nanoTime);
     return !pollers.isEmpty() && agree(pollers.get(others.indexOf(leader)), pollers, majority);
   }
 
-  /**
-   * Runs a rate-limited pass on each node. Returns the digests of the readable replicas that
-   * finished it, by node ID.
-   */
-  public static Map<String, Long> scrub(
+  /** Runs a rate-limited pass on each node, and stops the replicas that are outvoted. */
+  public static DigestTally scrub(
       OrderClient orders,
       NodeRecord leader,
       List<NodeRecord> nodes,
-      long partitionId,
+      PartitionRecord partition,
       BooleanSupplier cancelled)
       throws InterruptedException {
-    var pollers = start(orders, leader, nodes, partitionId, RANDOM.nextLong() | Long.MIN_VALUE);
+    long verifyId = RANDOM.nextLong() | Long.MIN_VALUE;
+    var comparison =
+        new RowComparison(orders, leader, nodes, partition.partitionId(), verifyId, System::nanoTime);
     var backoff = Backoff.ofMillis(POLL_MILLIS_MIN, POLL_MILLIS_MAX);
-    while (Parallel.map(pollers, DigestPoller::poll).contains(false) && !cancelled.getAsBoolean()) {
+    while (!comparison.poll() && !cancelled.getAsBoolean()) {
       Thread.sleep(backoff.next());
     }
-    var digests = new TreeMap<String, Long>();
-    for (int i = 0; i < pollers.size(); i++) {
-      var digest = pollers.get(i).digest();
-      if (digest != null && digest.broken().isEmpty()) {
-        digests.put(nodes.get(i).nodeId(), digest.digest());
-      }
-    }
-    return digests;
+    return comparison.conclude(partition.replicas().size());
   }
 
   /** Commits a Verify entry. Returns one poller for each node, or none if that failed. */
-  private static List<DigestPoller> start(
-      OrderClient orders, NodeRecord leader, List<NodeRecord> nodes, long id, long verifyId) {
+  static List<DigestPoller> start(
+      OrderClient orders, NodeRecord leader, List<NodeRecord> nodes, long id, long verifyId, LongSupplier nanoTime) {
     var entry = orders.verify(leader, id, verifyId);
     if (!(entry.order() instanceof OrderResult.Done)) {
       return List.of();
@@ -85,7 +78,7 @@ public final class MajorityCheck {
                 entry.index(),
                 () -> orders.digest(node, id, verifyId),
                 () -> orders.replicaStatus(node, id),
-                System::nanoTime))
+ nanoTime))
         .toList();
   }
 

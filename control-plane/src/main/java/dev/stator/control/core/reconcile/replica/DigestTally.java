@@ -1,4 +1,4 @@
-package dev.stator.control.cluster.scrub;
+package dev.stator.control.core.reconcile.replica;
 
 import java.util.Collections;
 import java.util.List;
@@ -10,17 +10,22 @@ import java.util.Set;
  *
  * @param size the size of the group, including those that have no digest
  * @param digests by node or member ID
+ * @param copies the IDs whose rows are an unconfirmed copy. They can be outvoted, but do not vote
  */
-record DigestTally(int size, Map<String, Long> digests) {
-  enum Result {
+public record DigestTally(int size, Map<String, Long> digests, Set<String> copies) {
+  public DigestTally(int size, Map<String, Long> digests) {
+    this(size, digests, Set.of());
+  }
+
+  public enum Result {
     EQUAL,
     DIFFERENT,
     INCOMPLETE
   }
 
-  static final DigestTally NONE = new DigestTally(1, Map.of());
+  public static final DigestTally NONE = new DigestTally(1, Map.of());
 
-  Result result() {
+  public Result result() {
     if (Set.copyOf(digests.values()).size() > 1) {
       return Result.DIFFERENT;
     }
@@ -28,15 +33,16 @@ record DigestTally(int size, Map<String, Long> digests) {
   }
 
   /** Returns the IDs whose digest more than half of the whole group has. */
-  List<String> majority() {
+  public List<String> majority() {
+    var votes = digests.keySet().stream().filter(id -> !copies.contains(id)).map(digests::get).toList();
     return digests.keySet().stream()
-        .filter(id -> 2 * Collections.frequency(digests.values(), digests.get(id)) > size)
+        .filter(id -> 2 * Collections.frequency(votes, digests.get(id)) > size)
         .sorted()
         .toList();
   }
 
   /** Returns the IDs that differ from the majority, or none if there is no majority. */
-  List<String> outvoted() {
+  public List<String> outvoted() {
     var majority = majority();
     return digests.keySet().stream()
         .filter(id -> !majority.isEmpty() && !majority.contains(id))
