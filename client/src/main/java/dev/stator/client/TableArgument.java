@@ -1,5 +1,6 @@
 package dev.stator.client;
 
+import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import java.util.List;
@@ -40,8 +41,13 @@ public final class TableArgument {
 
   /** Whether the argument refers to the table. */
   public static boolean names(String argument, TableRecord table) {
+    return names(argument, TableDescriptor.of(table));
+  }
+
+  /** Whether the argument refers to the table, which may have been deleted. */
+  public static boolean names(String argument, TableDescriptor table) {
     if (!table.name().equals(argument)) {
-      return key(table).equals(argument);
+      return ClusterImage.tableKey(table.account(), table.region(), table.name()).equals(argument);
     }
     String account = NamespaceVariable.account();
     return account == null || account.equals(table.account());

@@ -1,5 +1,8 @@
 package dev.stator.admin;
 
+import dev.stator.model.cluster.TableDescriptor;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.cluster.TableRecord;
@@ -23,7 +26,20 @@ public final class ResourcePolicyAdmin {
    * @throws AdminException if the control plane does not answer or the policy changes meanwhile
    */
   public boolean remove(TableRecord table, String streamLabel) {
-    var key = ResourcePolicyKeys.of(table, streamLabel);
+    return remove(ResourcePolicyKeys.of(table, streamLabel));
+  }
+
+  /**
+   * Removes the policy that still protects a deleted table. Returns false if there was none.
+   *
+   * @throws AdminException as {@link #remove(TableRecord, String)} does
+   */
+  public boolean removeOfDeleted(TableDescriptor table) {
+    var tableKey = ClusterImage.tableKey(table.account(), table.region(), table.name());
+    return remove(DeletedTableAccess.policyKey(tableKey, table.tableUuid()));
+  }
+
+  private boolean remove(String key) {
     var policy = admin.image().properties().get(key);
     if (policy == null) {
       return false;

@@ -175,7 +175,7 @@ public final class TableDefinitionCodec {
     out.writeEndObject();
   }
 
-  private static void writeTags(JsonGenerator out, String name, Map<String, String> tags)
+  static void writeTags(JsonGenerator out, String name, Map<String, String> tags)
       throws IOException {
     out.writeObjectFieldStart(name);
     for (var tag : tags.entrySet()) {
@@ -245,7 +245,7 @@ public final class TableDefinitionCodec {
     return builder.build();
   }
 
-  private static NavigableMap<String, String> tags(@Nullable JsonTree tree) {
+  static NavigableMap<String, String> tags(@Nullable JsonTree tree) {
     var tags = new TreeMap<String, String>();
     if (tree != null) {
       tree.names().forEach(key -> tags.put(key, tree.text(key, "")));

@@ -1,5 +1,9 @@
 package dev.stator.client.operate.admin;
 
+import dev.stator.model.cluster.TableDescriptor;
+import dev.stator.model.pitr.PitrArchive;
+import dev.stator.proto.pitr.PitrProperties;
+import dev.stator.admin.AdminClient;
 import dev.stator.admin.ResourcePolicyAdmin;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
@@ -42,10 +46,21 @@ final class RemovePolicyCommand implements Callable<Integer> {
       description = "Remove the policy of this stream instead. LABEL is the end of its ARN.")
   private @Nullable String stream;
 
+  @Option(
+      names = "--deleted",
+      description = "Remove the policies that still limit restores of deleted tables with this name instead.")
+  private boolean deleted;
+
   @Override
   public Integer call() {
     return Guarded.run(() -> {
+      if (deleted && stream != null) {
+        throw CommandFailure.usage("--deleted does not apply to a stream.", "Give only --stream.");
+      }
       try (var admin = cluster.connect()) {
+        if (deleted) {
+          return removeOfDeleted(admin);
+        }
         var label = stream;
         var record =
             label == null
@@ -58,6 +73,24 @@ final class RemovePolicyCommand implements Callable<Integer> {
         return 0;
       }
     });
+  }
+
+  private int removeOfDeleted(AdminClient admin) {
+    var tables =
+        PitrProperties.all(admin.image()).stream()
+            .map(PitrArchive::table)
+            .filter(each -> TableArgument.names(table, each))
+            .toList();
+    if (tables.stream().map(TableDescriptor::arn).distinct().count() > 1) {
+      throw new CommandFailure("Several tables have the name " + table + ".", "Give ACCOUNT/REGION/NAME.");
+    }
+    boolean removed = false;
+    for (var each : tables) {
+      removed |= new ResourcePolicyAdmin(admin).removeOfDeleted(each);
+    }
+    System.out.println(
+        (removed ? "Removed the policy of" : "There is no policy on") + " the deleted table " + table + ".");
+    return 0;
   }
 
   /** A stream can outlive its table. */

@@ -1,5 +1,6 @@
 package dev.stator.router.request.table;
 
+import dev.stator.proto.definition.DeletedTableAccess;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.ClusterImage;
@@ -49,15 +50,25 @@ public final class ResourcePolicies {
    * @param streamLabel empty for the table's own policy
    */
   public @Nullable NamedPolicy find(TableRecord table, String streamLabel) {
-    var key = ResourcePolicyKeys.of(table, streamLabel);
+    return find(
+        ResourcePolicyKeys.of(table, streamLabel),
+        () -> TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel));
+  }
+
+  /** Returns the policy that a deleted table had, or null. */
+  public @Nullable NamedPolicy ofDeleted(TableArn arn, String tableUuid) {
+    var tableKey = ClusterImage.tableKey(arn.account(), arn.region(), arn.name());
+    return find(DeletedTableAccess.policyKey(tableKey, tableUuid), arn::toString);
+  }
+
+  private @Nullable NamedPolicy find(String key, Supplier<String> arn) {
     var stored = map.get().properties().get(key);
     if (stored == null) {
       return null;
     }
     var cached = cache.getIfPresent(key);
     if (cached == null || !cached.stored().equals(stored)) {
-      var arn = TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel);
-      cached = new Parsed(stored, StoredResourcePolicy.decode(stored).policy(arn));
+      cached = new Parsed(stored, StoredResourcePolicy.decode(stored).policy(arn.get()));
       cache.put(key, cached);
     }
     return cached.policy();

@@ -1,5 +1,7 @@
 package dev.stator.router.request.table;
 
+import java.util.Map;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.EndedStream;
 import dev.stator.model.cluster.TableRecord;
@@ -166,6 +168,16 @@ public final class Tables {
     var stream = findStream(arn, streamLabel, nowMillis);
     boolean has = stream != null && stream.table().tableUuid().equals(table.tableUuid());
     return has ? table : null;
+  }
+
+  /**
+   * Returns the tags that a deleted table or one of its streams had.
+   *
+   * @param streamLabel empty for the table
+   */
+  public Map<String, String> tagsOfDeleted(TableArn arn, String tableUuid, String streamLabel) {
+    var tableKey = ClusterImage.tableKey(arn.account(), arn.region(), arn.name());
+    return DeletedTableAccess.tags(map.get(), tableKey, tableUuid, streamLabel);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.stator.router.security.access;
 
+import dev.stator.model.cluster.TableDescriptor;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.TableRecord;
@@ -81,13 +82,26 @@ public final class Resources {
     if (stream == null) {
       return Resource.named(arn);
     }
-    // The stream of a deleted table keeps its policy, but its tags were stored with the table.
     var tagged = tables.tagged(tableArn, label, nowMillis);
     return new Resource(
         arn,
         arn,
-        () -> tagged == null ? Map.of() : tags(tagged, label),
+        () -> tagged == null ? tables.tagsOfDeleted(TableArn.of(stream.table()), stream.table().tableUuid(), label) : tags(tagged, label),
         policies.find(stream.table(), label));
+  }
+
+  /**
+   * Returns a deleted table with the tags and the policy that it had.
+   *
+   * @param arn of the table, or of the backup that was created when it was deleted
+   */
+  public Resource deleted(TableDescriptor table, String arn) {
+    var tableArn = new TableArn(table.account(), table.region(), table.name());
+    return new Resource(
+        arn,
+        arn,
+        () -> tables.tagsOfDeleted(tableArn, table.tableUuid(), ""),
+        policies.ofDeleted(tableArn, table.tableUuid()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.stator.control.core.reconcile.table;
 
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -10,7 +11,7 @@ import dev.stator.model.cluster.ResourcePolicyKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Removes the cluster properties of deleted global indexes and of expired streams. */
+/** Removes the cluster properties of deleted global indexes and tables, and of expired streams. */
 public final class IndexPropertyReconciler implements Reconciler {
   private static final int KEYS_PER_COMMAND_MAX = 100;
 
@@ -23,9 +24,7 @@ public final class IndexPropertyReconciler implements Reconciler {
     if (image.version() != checkedVersion) {
       checkedVersion = image.version();
       removals =
-          Stream.concat(
-                  IndexProperties.orphans(image).stream(),
-                  ResourcePolicyKeys.orphans(image).stream())
+          Stream.of(IndexProperties.orphans(image), ResourcePolicyKeys.orphans(image), DeletedTableAccess.orphans(image)).flatMap(List::stream)
               .limit(KEYS_PER_COMMAND_MAX)
               .map(PropertyChange::remove)
               .toList();

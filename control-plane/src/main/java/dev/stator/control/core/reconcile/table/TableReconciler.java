@@ -1,5 +1,7 @@
 package dev.stator.control.core.reconcile.table;
 
+import dev.stator.control.core.metadata.MetadataResult;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.ActivateTable;
@@ -159,7 +161,22 @@ public final class TableReconciler implements Reconciler {
         }
       }
     }
+    if (table.status() == TableRecord.Status.DELETING && !keepAccessRules(context, image, table)) {
+      return false;
+    }
     context.propose(plan.completion());
+    return true;
+  }
+
+  private static boolean keepAccessRules(
+      ReconcileContext context, ClusterImage image, TableRecord table) throws InterruptedException {
+    var changes = DeletedTableAccess.changes(image, table);
+    if (!changes.isEmpty()
+        && context.propose(new MetadataCommand.ChangeProperties(changes))
+            instanceof MetadataResult.Refused(var reason)) {
+      LOG.warn("Table {} stays DELETING until its tags and policy can be kept: {}", table.name(), reason);
+      return false;
+    }
     return true;
   }
 

@@ -120,7 +120,10 @@ public final class PitrTimes {
     return point != null && point.table().tableUuid().equals(table.tableUuid());
   }
 
-  /** The policy and tags of a table grant no access to other tables with its name. */
+  /**
+   * The policy and tags of a table grant no access to other tables with its name. Those that a deleted
+   * table had can still deny access.
+   */
   private static void authorize(Call call, TableArn source, Point point, String action) {
     var image = call.services().properties().image();
     var table = live(image, source, point.clusterId());
@@ -128,6 +131,8 @@ public final class PitrTimes {
       call.authorizer()
           .require(
               call.context().access(), new AccessCheck(action, Resource.named(source.toString())));
+      var deleted = call.authorizer().resources().deleted(point.table(), source.toString());
+      call.authorizer().require(call.context().access(), new AccessCheck(action, deleted));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.restore;
 
+import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.security.access.AccessCheck;
 import dev.stator.router.security.access.Resource;
@@ -21,6 +22,19 @@ public final class RestoreAccess {
     var backup = Resource.named(RestoreTableFromBackup.backupArn(call).toString());
     return withTargetActions(
         call, List.of(new AccessCheck(action, backup), new AccessCheck(action, target(call))));
+  }
+
+  /**
+   * The backup that the deletion of a table creates has the table's tags, so that the deletion does
+   * not end a Deny.
+   */
+  static void requireDeletedTable(Call call, BackupRecord backup) {
+    if (backup.type() == BackupRecord.Type.SYSTEM) {
+      var deleted = call.authorizer().resources().deleted(backup.table(), backup.arn().toString());
+      call.authorizer()
+          .require(
+              call.context().access(), new AccessCheck("dynamodb:RestoreTableFromBackup", deleted));
+    }
   }
 
   /** Requires the action on the source table. */

@@ -20,6 +20,7 @@ public final class RestoreTableFromBackup implements OperationHandler {
         .use(
             arn,
             backup -> {
+              RestoreAccess.requireDeletedTable(call, backup);
               var attributes = new SnapshotSource.Backup(backup.id()).attributes();
               var summary =
                   new RestoreSummary(backup.table().arn(), arn.toString(), backup.createdMillis());
