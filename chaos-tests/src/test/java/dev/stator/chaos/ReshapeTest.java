@@ -82,7 +82,7 @@ class ReshapeTest {
       move(admin, client);
       merge(admin, client);
       var victim = holding(admin).replicas().getFirst();
-      done(admin, admin.submit(new JobSpec.Drain(victim)));
+      done(admin, admin.submit(new JobSpec.Drain(victim), /* acceptZoneRisk= */ true));
       empties(admin, victim);
       stopForAWhile(cluster, victim);
       done(admin, admin.submit(new JobSpec.Undrain(victim)));
@@ -196,7 +196,7 @@ class ReshapeTest {
         "a node for what is on " + nodeId,
         () -> {
           try {
-            submitted.set(admin.submit(new JobSpec.Drain(nodeId)));
+            submitted.set(admin.submit(new JobSpec.Drain(nodeId), /* acceptZoneRisk= */ true));
             return true;
           } catch (AdminException noRoomYet) {
             return false;

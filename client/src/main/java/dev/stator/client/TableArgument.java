@@ -1,7 +1,7 @@
 package dev.stator.client;
 
-import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
 import java.util.List;
 

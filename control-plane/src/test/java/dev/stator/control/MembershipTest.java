@@ -1,7 +1,5 @@
 package dev.stator.control;
 
-import dev.stator.model.cluster.JobSpec;
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import static dev.stator.control.TestControlPlane.newPeer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.reconcile.FakeNodes;
+import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.membership.ControlPlaneMember.State;
 import dev.stator.model.membership.ControlPlaneMembers;
@@ -25,6 +24,7 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.MembershipClient;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.membership.NodeRemoval;
 import dev.stator.testing.Await;
@@ -234,13 +234,21 @@ class MembershipTest {
               !image.partitions().isEmpty()
                   && image.partitions().values().stream().allMatch(PartitionRecord::active),
           Await.TIMEOUT);
-      assertThrowsWith(RefusedException.class, "no node n9", () -> membership.removeNode("n9", false));
       assertThrowsWith(
-          RefusedException.class, "Start another storage node", () -> membership.removeNode("n3", false));
+          RefusedException.class, "no node n9", () -> membership.removeNode("n9", false));
+      assertThrowsWith(
+          RefusedException.class,
+          "Start another storage node",
+          () -> membership.removeNode("n3", false));
       n4.register(client);
       assertThrowsWith(
-          ZoneRiskException.class, "Without n3, the loss of zone A would stop", () -> membership.removeNode("n3", false));
-      assertThrowsWith(ZoneRiskException.class, "storage node in zone C", () -> client.submit(new JobSpec.Drain("n3")));
+          ZoneRiskException.class,
+          "Without n3, the loss of zone A would stop",
+          () -> membership.removeNode("n3", false));
+      assertThrowsWith(
+          ZoneRiskException.class,
+          "storage node in zone C",
+          () -> client.submit(new JobSpec.Drain("n3")));
 
       n5.register(client);
       n3.heartbeat(client);

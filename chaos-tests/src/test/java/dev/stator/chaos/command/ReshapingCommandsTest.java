@@ -177,7 +177,7 @@ class ReshapingCommandsTest {
   @Order(5)
   void aDrainedNodeIsStoppedWithoutAFailedRequest() throws Exception {
     var nodeId = music().replicas().getFirst();
-    var drain = Typed.begin(cluster, "drain " + nodeId);
+    var drain = Typed.begin(cluster, "drain --accept-zone-risk " + nodeId);
     drain.awaitSaid("left");
     var controlPlane = cluster.processes(ServerRole.CONTROL_PLANE).getFirst();
     controlPlane.kill();
@@ -198,9 +198,9 @@ class ReshapingCommandsTest {
   void aDeadNodesReplicasAreRebuiltByADrain() throws Exception {
     var nodeId = music().replicas().getLast();
     process(nodeId).kill();
-    var drain = type("drain " + nodeId + " --json");
+    var drain = type("drain --accept-zone-risk " + nodeId + " --json");
     while (drain.err().contains("Start another storage node first.")) {
-      drain = type("drain " + nodeId + " --json"); // the one that was started is not heard of yet
+      drain = type("drain --accept-zone-risk " + nodeId + " --json"); // the one that was started is not heard of yet
     }
     assertEquals(nodeId, text(done(drain), "node"));
     await(

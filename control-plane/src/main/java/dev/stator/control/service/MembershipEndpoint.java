@@ -1,6 +1,5 @@
 package dev.stator.control.service;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.cluster.membership.MemberChanges;
 import dev.stator.control.cluster.membership.NodeRemover;
 import dev.stator.proto.wire.DescribeMemberReply;
@@ -13,6 +12,7 @@ import dev.stator.proto.wire.RemoveMemberRequest;
 import dev.stator.proto.wire.RemoveNodeReply;
 import dev.stator.proto.wire.RemoveNodeRequest;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.membership.JoinRequest;
 import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.runtime.grpc.RpcCaller;
@@ -70,7 +70,8 @@ public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipSe
   @Override
   public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeReply> observer) {
     RpcCaller.auditResource("node " + request.getNodeId());
-    onLeader(observer, () -> nodes.remove(request.getNodeId(), request.getAcceptZoneRisk()).encode());
+    onLeader(
+        observer, () -> nodes.remove(request.getNodeId(), request.getAcceptZoneRisk()).encode());
   }
 
   private <T> void onLeader(StreamObserver<T> observer, Callable<T> handler) {
@@ -79,8 +80,8 @@ public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipSe
         () -> {
           try {
             return handler.call();
-} catch (ZoneRiskException e) {
-throw e.toStatus();
+          } catch (ZoneRiskException e) {
+            throw e.toStatus();
           } catch (RefusedException e) {
             throw Responder.refused(String.valueOf(e.getMessage()));
           }

@@ -1,11 +1,11 @@
 package dev.stator.control.service;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.LeaderTrailer;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -48,7 +48,7 @@ public final class Responder {
     } catch (StatusRuntimeException e) {
       observer.onError(e);
     } catch (ZoneRiskException e) {
- observer.onError(e.toStatus());
+      observer.onError(e.toStatus());
     } catch (DeposedException e) {
       observer.onError(notLeader(String.valueOf(e.getMessage())));
     } catch (IllegalArgumentException e) {

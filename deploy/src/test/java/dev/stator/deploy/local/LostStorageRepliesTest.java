@@ -245,7 +245,9 @@ class LostStorageRepliesTest extends LostRepliesFixture {
     Await.until("the new node reports", () -> cluster.client.members().reports().size() == 4);
     Await.until(
         "n3 is removed",
-        () -> new MembershipClient(cluster.client).removeNode("n3", false) instanceof NodeRemoval.Removed);
+        () ->
+            new MembershipClient(cluster.client).removeNode("n3", false)
+                instanceof NodeRemoval.Removed);
     cluster
         .member
         .image()

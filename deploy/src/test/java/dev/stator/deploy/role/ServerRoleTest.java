@@ -201,7 +201,8 @@ class ServerRoleTest {
       stop("server3");
       awaitReady(List.of(server(3, "--id c4 --join " + join() + "," + address(3))));
       assertTrue(
-          new Removals(admin, Await.TIMEOUT, _ -> {}).removeMember("c-127.0.0.1-" + port(0, 0), true));
+          new Removals(admin, Await.TIMEOUT, _ -> {})
+              .removeMember("c-127.0.0.1-" + port(0, 0), true));
       Await.until(
           "the removal is known", new ServerDirectory(directory.resolve("0"))::memberWasRemoved);
       awaitReady(List.of());

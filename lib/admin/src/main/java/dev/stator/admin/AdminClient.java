@@ -1,6 +1,5 @@
 package dev.stator.admin;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
@@ -11,6 +10,7 @@ import dev.stator.proto.node.NodeReport;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.health.ClusterSnapshot;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.membership.MemberProbe;

@@ -1,11 +1,11 @@
 package dev.stator.admin;
 
-import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
+import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.rpc.control.PropertiesClient;
 import java.time.Duration;
 import java.util.List;

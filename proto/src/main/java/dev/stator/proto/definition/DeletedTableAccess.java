@@ -1,19 +1,18 @@
 package dev.stator.proto.definition;
 
-import java.util.TreeMap;
-import java.util.Map;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.ResourcePolicyKeys;
+import dev.stator.model.cluster.TableRecord;
+import dev.stator.proto.json.JsonFactories;
+import dev.stator.proto.json.JsonText;
+import dev.stator.proto.json.JsonTree;
+import dev.stator.proto.pitr.PitrProperties;
 import java.util.ArrayList;
 import java.util.List;
-import dev.stator.proto.json.JsonFactories;
-import dev.stator.proto.json.JsonTree;
-import dev.stator.proto.json.JsonText;
-import dev.stator.proto.pitr.PitrProperties;
-import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.cluster.ResourcePolicyKeys;
-import dev.stator.model.cluster.PropertyChange;
-import dev.stator.model.cluster.EndedStream;
-import dev.stator.model.cluster.ClusterProperties;
-import dev.stator.model.cluster.ClusterImage;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Keeps the tags and the resource-based policy of a deleted table in {@link ClusterProperties}, so
@@ -47,7 +46,8 @@ public final class DeletedTableAccess {
     }
     tagsByLabel.forEach((label, tags) -> {
       if (!tags.isEmpty()) {
-        changes.add(PropertyChange.put(key(tableKey, table.tableUuid(), TAGS + label), encode(tags)));
+        changes.add(
+            PropertyChange.put(key(tableKey, table.tableUuid(), TAGS + label), encode(tags)));
       }
     });
     return changes;
@@ -71,7 +71,9 @@ public final class DeletedTableAccess {
   public static Map<String, String> tags(
       ClusterImage image, String tableKey, String tableUuid, String streamLabel) {
     String stored = image.properties().get(key(tableKey, tableUuid, TAGS + streamLabel));
-    return stored == null ? Map.of() : TableDefinitionCodec.tags(JsonTree.read(stored).object("Tags"));
+    return stored == null
+        ? Map.of()
+        : TableDefinitionCodec.tags(JsonTree.read(stored).object("Tags"));
   }
 
   /** Returns the key of the table's policy, whose value has the format of a live table's. */

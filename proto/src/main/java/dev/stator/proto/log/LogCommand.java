@@ -1,12 +1,12 @@
 package dev.stator.proto.log;
 
-import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.RecordIds;
 import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.settings.StreamShardSettings;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;

@@ -156,7 +156,8 @@ public final class NodeCodec {
         .setSemanticsVersion(VersionCodec.encode(replica.semanticsVersion()))
         .setVerifyingVectors(replica.verifyingVectors())
         .setVoteRestricted(progress.voteRestricted())
-        .addAllAwaitedVoters(progress.awaitedVoters()).setUnconfirmedCopy(progress.unconfirmedCopy())
+        .addAllAwaitedVoters(progress.awaitedVoters())
+        .setUnconfirmedCopy(progress.unconfirmedCopy())
         .addAllJoiningVoters(replica.transition().joining())
         .addAllLeavingVoters(replica.transition().leaving())
         .build();
@@ -193,7 +194,8 @@ public final class NodeCodec {
         new ReplicaProgress(
             message.hasLagMillis() ? message.getLagMillis() : -1,
             message.getVoteRestricted(),
-            message.getAwaitedVotersList(), message.getUnconfirmedCopy()),
+            message.getAwaitedVotersList(),
+            message.getUnconfirmedCopy()),
         FaultCauseCodec.decode(message.getFaultCause(), message.getFault()),
         VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
   }

@@ -170,7 +170,10 @@ final class ReplicaList extends AbstractList<ReplicaReport> implements RandomAcc
         replica.semanticsVersion(),
         replica.verifyingVectors(),
         new ReplicaProgress(
-            /* lagMillis= */ counters[1], progress.voteRestricted(), progress.awaitedVoters(), progress.unconfirmedCopy()),
+            /* lagMillis= */ counters[1],
+            progress.voteRestricted(),
+            progress.awaitedVoters(),
+            progress.unconfirmedCopy()),
         replica.cause(),
         replica.transition());
   }

@@ -10,10 +10,12 @@ import java.util.List;
  *     leader
  * @param voteRestricted whether the replica may have lost acknowledged entries, and awaits repair
  * @param awaitedVoters the voters that a restricted replica needs, and that do not answer
- * @param unconfirmedCopy whether its rows came from a snapshot, and no comparison of all replicas has
- *     agreed since. It may share wrong rows with its source, so it cannot outvote another replica
+ * @param unconfirmedCopy whether its rows came from a snapshot, and no comparison of all replicas
+ *     has agreed since. It may share wrong rows with its source, so it cannot outvote another
+ *     replica
  */
-public record ReplicaProgress(long lagMillis, boolean voteRestricted, List<String> awaitedVoters, boolean unconfirmedCopy) {
+public record ReplicaProgress(
+    long lagMillis, boolean voteRestricted, List<String> awaitedVoters, boolean unconfirmedCopy) {
   /** The progress of a replica that is not open, or runs an earlier release. */
   public static final ReplicaProgress UNKNOWN = new ReplicaProgress(-1, false, List.of());
 

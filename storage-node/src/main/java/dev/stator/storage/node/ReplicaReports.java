@@ -146,7 +146,10 @@ public final class ReplicaReports {
         replica.state().semanticsVersion(),
         VectorHealth.verifyingFor(replica.state(), map) != null,
         new ReplicaProgress(
-            lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters(), replica.state().isUnconfirmedCopy()),
+            lag == null ? -1 : lag.toMillis(),
+            log.isVoteRestricted(),
+            log.awaitedVoters(),
+            replica.state().isUnconfirmedCopy()),
         ReplicaFaults.causeOf(log.failure()),
         VoterTransition.of(status.joining(), status.leaving()));
   }

@@ -1,7 +1,5 @@
 package dev.stator.storage.node;
 
-import dev.stator.storage.scrub.OutvotedRecorder;
-import dev.stator.storage.scrub.CopyConfirmer;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.model.capacity.Limits;
@@ -51,8 +49,10 @@ import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.PartialSnapshotSweeper;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.replica.TermFence;
+import dev.stator.storage.scrub.CopyConfirmer;
 import dev.stator.storage.scrub.DisputeResolver;
 import dev.stator.storage.scrub.NodeScrubber;
+import dev.stator.storage.scrub.OutvotedRecorder;
 import dev.stator.storage.serving.CallResources;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.serving.WriteRefusal;

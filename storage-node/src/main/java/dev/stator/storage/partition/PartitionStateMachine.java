@@ -1,13 +1,12 @@
 package dev.stator.storage.partition;
 
-import dev.stator.proto.node.RunningDigest;
-import dev.stator.model.settings.ScrubSettings;
-import dev.stator.storage.verify.CopyStatus;
 import dev.stator.model.feed.SkewPeriod;
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.RunningDigest;
 import dev.stator.proto.node.SnapshotProgress;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
@@ -30,6 +29,7 @@ import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.file.ReplicaFolder;
 import dev.stator.storage.table.TableAccess;
+import dev.stator.storage.verify.CopyStatus;
 import dev.stator.storage.verify.DigestHistory;
 import dev.stator.storage.verify.Verifications;
 import java.io.IOException;

@@ -1,21 +1,18 @@
 package dev.stator.storage.scrub;
 
-import java.util.Map;
-import java.util.HashMap;
-import dev.stator.storage.verify.Verifications;
-import dev.stator.storage.replica.OpenReplica;
-import dev.stator.storage.partition.PartitionStateMachine;
-import java.io.IOException;
-import java.util.function.Function;
-import java.time.Duration;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import dev.stator.storage.replica.Replicas;
-import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.rpc.node.NodeClient;
-import dev.stator.storage.feature.FeatureService;
+import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.storage.feature.FeatureService;
+import dev.stator.storage.replica.OpenReplica;
+import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.verify.Verifications;
 import io.grpc.Channel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Confirms the replicas of this node that are copies of other replicas. The running digest is
@@ -79,7 +76,8 @@ public final class CopyConfirmer implements FeatureService {
             .allMatch(voter -> agrees(voter, replica.partition().partitionId(), verifyId, own));
   }
 
-  private boolean agrees(String voter, long partitionId, long verifyId, Verifications.Verified own) {
+  private boolean agrees(
+      String voter, long partitionId, long verifyId, Verifications.Verified own) {
     var address = replicas.address(voter, partitionId);
     if (address == null) {
       return false;

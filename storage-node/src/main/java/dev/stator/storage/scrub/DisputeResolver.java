@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica that differs from a majority stops, and is rebuilt. Any other replica disputes the
  * digests that differ from its own, which is how a leader learns that it has diverged. It serves
- * again once a majority agrees with it. In a tie both sides wait. A copy of another
- * replica has no vote until a majority has agreed with its digest.
+ * again once a majority agrees with it. In a tie both sides wait. A copy of another replica has no
+ * vote until a majority has agreed with its digest.
  */
 public final class DisputeResolver implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(DisputeResolver.class);
@@ -142,7 +142,9 @@ public final class DisputeResolver implements FeatureService {
     var history = partition.state().digests();
     var newest = history.upTo(Long.MAX_VALUE);
     var other =
-        voter.equals(nodeId) ? partition.state().independentDigest(newest.index()) : call(partition, voter, newest, /* dispute= */ false);
+        voter.equals(nodeId)
+            ? partition.state().independentDigest(newest.index())
+            : call(partition, voter, newest, /* dispute= */ false);
     var own = history.upTo(other.index());
     return own.index() >= 0 && own.index() == other.index()
         ? Optional.of(new Comparison(voter, own, other.digest()))

@@ -1,32 +1,30 @@
 package dev.stator.storage.scrub;
 
-import java.util.HashSet;
-import java.util.Set;
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.settings.ScrubSettings;
-import dev.stator.proto.node.OrderResult;
-import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
-import dev.stator.model.recovery.PartitionRecovery;
-import dev.stator.storage.replica.ReplicaStoppedException;
-import dev.stator.storage.partition.PartitionStateMachine;
-import java.io.IOException;
-import java.util.function.Function;
-import java.time.Duration;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import dev.stator.storage.replica.Replicas;
-import dev.stator.rpc.node.NodeUnreachableException;
+import dev.stator.proto.node.FencingToken;
+import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient;
-import dev.stator.storage.feature.FeatureService;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.storage.feature.FeatureService;
+import dev.stator.storage.partition.PartitionStateMachine;
+import dev.stator.storage.replica.ReplicaStoppedException;
+import dev.stator.storage.replica.Replicas;
 import io.grpc.Channel;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records in a partition's log that this node's replica was outvoted, if the node cannot write the
- * marker file. The other replicas then remember it (INV-7): after a restart, the replica stops again
- * at that entry, which it must apply before it can lead or catch up. A rebuilt replica starts from a
- * later snapshot.
+ * marker file. The other replicas then remember it (INV-7): after a restart, the replica stops
+ * again at that entry, which it must apply before it can lead or catch up. A rebuilt replica starts
+ * from a later snapshot.
  */
 public final class OutvotedRecorder implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(OutvotedRecorder.class);
@@ -88,7 +86,8 @@ public final class OutvotedRecorder implements FeatureService {
         || replica.state().semanticsVersion() < ScrubSettings.COPIES_SINCE_VERSION) {
       return false;
     }
-    var command = CommandCodec.encode(LogCommand.of(new LogCommand.StopOutvoted(replicas.nodeId())));
+    var command =
+        CommandCodec.encode(LogCommand.of(new LogCommand.StopOutvoted(replicas.nodeId())));
     for (var peer : entry.peers()) {
       var client = new NodeClient(channels.apply(peer.serviceAddress()), CALL_TIMEOUT);
       if (!peer.nodeId().equals(replicas.nodeId())

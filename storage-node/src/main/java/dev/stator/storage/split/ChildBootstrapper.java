@@ -1,6 +1,5 @@
 package dev.stator.storage.split;
 
-import java.nio.file.Files;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.failpoint.Failpoint;
@@ -13,6 +12,7 @@ import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.file.StoreFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

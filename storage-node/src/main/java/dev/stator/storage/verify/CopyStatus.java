@@ -1,9 +1,9 @@
 package dev.stator.storage.verify;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import dev.stator.storage.store.file.ReplicaFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * Whether a replica is a copy that no comparison has confirmed (INV-7). A snapshot also copies what

@@ -1,18 +1,18 @@
 package dev.stator.storage.verify;
 
-import java.io.IOException;
-import java.util.OptionalLong;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreClosedException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -259,8 +259,8 @@ public final class Verifications {
   private synchronized void endStep(Task task, boolean more, @Nullable Verified result) {
     task.stepping = false;
     if (result != null && !task.cancelled) {
- latestId = OptionalLong.of(task.verifyId);
-}
+      latestId = OptionalLong.of(task.verifyId);
+    }
     if (task.cancelled) {
       task.pass.close();
     } else if (!more) {

@@ -1,9 +1,9 @@
 package dev.stator.storage.node;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -151,7 +151,9 @@ class MajorityTest extends StorageNodesFixture {
     startNode("B");
     Await.until(
         "nb has stopped again",
-        () -> client("nb").status().replicas().stream().anyMatch(each -> each.fault().contains("differ from the majority")));
+        () ->
+            client("nb").status().replicas().stream()
+                .anyMatch(each -> each.fault().contains("differ from the majority")));
     assertFalse(replica("nb").alive());
 
     rebuild("nb");
@@ -190,13 +192,18 @@ class MajorityTest extends StorageNodesFixture {
     assertFalse(replica("na").progress().unconfirmedCopy());
 
     Await.until(
-        "a verification", () -> client(leader()).verify(FencingToken.NONE, 1, 7).order() instanceof OrderResult.Done);
+        "a verification",
+        () -> client(leader()).verify(FencingToken.NONE, 1, 7).order() instanceof OrderResult.Done);
     assertEquals(digest(1, "na", 7), digest(1, "nc", 7), "the snapshot has the wrong row");
     assertNotEquals(digest(1, "nb", 7), digest(1, "nc", 7));
     split(1, 1, Commands.row(Commands.TABLE, "before"), 2);
     Await.until(
         "the child is an unconfirmed copy too",
-        () -> client("nc").status().replicas().stream().filter(each -> each.progress().unconfirmedCopy()).count() == 2);
+        () ->
+            client("nc").status().replicas().stream()
+                    .filter(each -> each.progress().unconfirmedCopy())
+                    .count()
+                == 2);
   }
 
   @Test
@@ -214,7 +221,8 @@ class MajorityTest extends StorageNodesFixture {
     assertEquals(RunningDigest.UNKNOWN, client("nc").compareDigest(1, newest, false));
 
     startNode("B");
-    Await.until("its digest counts", () -> client("nc").compareDigest(1, newest, false).index() >= 0);
+    Await.until(
+        "its digest counts", () -> client("nc").compareDigest(1, newest, false).index() >= 0);
     assertTrue(replica("nc").progress().unconfirmedCopy());
     assertVerifiedEqual(7, 3);
     Await.until("its rows count", () -> !replica("nc").progress().unconfirmedCopy());

@@ -8,6 +8,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -49,6 +50,77 @@ class BackupAccessTest {
     String restore = "'TargetTableName':'Copy','UseLatestRestorableTime':true,";
     assertDenied("RestoreTableToPointInTime", restore + "'SourceTableName':'" + table + "'");
     assertDenied("RestoreTableToPointInTime", restore + "'SourceTableArn':'" + arn + "'");
+  }
+
+  @Test
+  void theDeletionOfATableEndsNoDeny() {
+    String table = server.newTable();
+    String arn = SecureServer.arn(table);
+    String stream = server.streamArn(table);
+    String read = "{'ShardIterator':'" + server.iterator(stream) + "'}";
+    var admin = server.admin();
+    for (String resource : List.of(arn, stream)) {
+      admin
+          .dynamo(
+              "TagResource",
+              "{'ResourceArn':'" + resource + "','Tags':[{'Key':'class','Value':'secret'}]}")
+          .ok();
+    }
+    var other = server.newUser();
+    other.setPolicy(ALLOW_ALL);
+    for (String resource : List.of(arn, stream)) {
+      String policy =
+          User.policy(
+              "{'Effect':'Deny','Principal':{'AWS':'%s'},'Action':'dynamodb:*','Resource':'%s'}"
+                  .formatted(other.arn(), resource));
+      admin
+          .dynamo(
+              "PutResourcePolicy",
+              "{'ResourceArn':'%s','Policy':'%s'}".formatted(resource, policy.replace("'", "\\'")))
+          .ok();
+    }
+    user.setPolicy(
+        ALLOW_ALL,
+        "{'Effect':'Deny','Action':'*','Resource':'*','Condition':{'StringEquals':{'aws:ResourceTag/class':'secret'}}}");
+    String backup = deleteWithRecovery(table);
+
+    String restore =
+        "{'TargetTableName':'%s','UseLatestRestorableTime':true,'SourceTableName':'%s'}"
+            .formatted(server.newTableName(), table);
+    for (var denied : List.of(user, other)) {
+      denied.caller().call(Caller.STREAMS + "GetRecords", read).denied("dynamodb:GetRecords");
+      denied
+          .caller()
+          .dynamo("RestoreTableToPointInTime", restore)
+          .denied("dynamodb:RestoreTableToPointInTime");
+    }
+    assertDenied("RestoreTableFromBackup", "'TargetTableName':'Copy','BackupArn':'" + backup + "'");
+
+    admin.call(Caller.STREAMS + "GetRecords", read).ok();
+    admin.dynamo("RestoreTableToPointInTime", restore).ok();
+  }
+
+  /** Returns the ARN of the backup that the deletion creates. */
+  private String deleteWithRecovery(String table) {
+    var admin = server.admin();
+    String name = "{'TableName':'" + table + "'";
+    admin
+        .dynamo(
+            "UpdateContinuousBackups",
+            name + ",'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}")
+        .ok();
+    Await.until(
+        "the table can be restored",
+        () ->
+            admin
+                .dynamo("DescribeContinuousBackups", name + "}")
+                .body()
+                .contains("LatestRestorable"));
+    admin.dynamo("DeleteTable", name + "}").ok();
+    String list = name + ",'BackupType':'SYSTEM'}";
+    Await.until(
+        "the backup exists", () -> admin.dynamo("ListBackups", list).body().contains("AVAILABLE"));
+    return admin.dynamo("ListBackups", list).text("/BackupSummaries/0/BackupArn");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.stator.api.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.RequestOptions;
 import dev.stator.client.support.cluster.ClusterSpec;
@@ -28,6 +29,7 @@ class ClusterFaultsConsoleTest {
       drainAndUndo(console, cluster);
       killNodes(console, cluster);
       killControlPlane(console, cluster, partition);
+      drainOfAZoneNeedsConfirmation(console);
     }
   }
 
@@ -85,6 +87,27 @@ class ClusterFaultsConsoleTest {
     assertThat(console.row("Drain n4").first()).containsText("Done");
     console.checkAccessibility();
     console.screenshot("cluster-jobs");
+  }
+
+  private static void drainOfAZoneNeedsConfirmation(ConsolePage console) {
+    console.open("#/cluster/nodes");
+    console.button("Drain n3").click();
+    var drain =
+        console
+            .dialog()
+            .getByRole(
+                AriaRole.BUTTON, new Locator.GetByRoleOptions().setName("Drain").setExact(true));
+    drain.click();
+    assertThat(console.dialog()).containsText("Without n3, the loss of zone A would stop");
+    assertThat(drain).isDisabled();
+    console.checkAccessibility();
+    console.screenshot("cluster-zone-risk");
+    console.field("Continue anyway").check();
+    finishJob(console, "Drain");
+    var page = console.open("#/");
+    assertThat(page.getByText("The loss of this zone stops"))
+        .isVisible(
+            new LocatorAssertions.IsVisibleOptions().setTimeout((double) Await.TIMEOUT.toMillis()));
   }
 
   private static void killNodes(ConsolePage console, ThrowawayCluster cluster) {

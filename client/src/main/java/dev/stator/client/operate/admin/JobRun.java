@@ -1,11 +1,11 @@
 package dev.stator.client.operate.admin;
 
-import dev.stator.model.cluster.JobRecord;
-import dev.stator.client.operate.admin.membership.ZoneRiskOption;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.jobs.JobJson;
 import dev.stator.admin.jobs.JobPoller;
 import dev.stator.client.Guarded;
+import dev.stator.client.operate.admin.membership.ZoneRiskOption;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import java.util.Locale;
 import java.util.function.Function;

@@ -1,8 +1,5 @@
 package dev.stator.client.operate.admin;
 
-import dev.stator.model.cluster.TableDescriptor;
-import dev.stator.model.pitr.PitrArchive;
-import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.ResourcePolicyAdmin;
 import dev.stator.client.CommandFailure;
@@ -10,7 +7,10 @@ import dev.stator.client.Guarded;
 import dev.stator.client.TableArgument;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.EndedStream;
+import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.pitr.PitrArchive;
+import dev.stator.proto.pitr.PitrProperties;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,8 @@ final class RemovePolicyCommand implements Callable<Integer> {
 
   @Option(
       names = "--deleted",
-      description = "Remove the policies that still limit restores of deleted tables with this name instead.")
+      description =
+          "Remove the policies that still limit restores of deleted tables with this name instead.")
   private boolean deleted;
 
   @Override
@@ -82,14 +83,18 @@ final class RemovePolicyCommand implements Callable<Integer> {
             .filter(each -> TableArgument.names(table, each))
             .toList();
     if (tables.stream().map(TableDescriptor::arn).distinct().count() > 1) {
-      throw new CommandFailure("Several tables have the name " + table + ".", "Give ACCOUNT/REGION/NAME.");
+      throw new CommandFailure(
+          "Several tables have the name " + table + ".", "Give ACCOUNT/REGION/NAME.");
     }
     boolean removed = false;
     for (var each : tables) {
       removed |= new ResourcePolicyAdmin(admin).removeOfDeleted(each);
     }
     System.out.println(
-        (removed ? "Removed the policy of" : "There is no policy on") + " the deleted table " + table + ".");
+        (removed ? "Removed the policy of" : "There is no policy on")
+            + " the deleted table "
+            + table
+            + ".");
     return 0;
   }
 

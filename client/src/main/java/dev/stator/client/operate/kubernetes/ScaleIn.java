@@ -1,11 +1,11 @@
 package dev.stator.client.operate.kubernetes;
 
-import dev.stator.admin.AdminException;
 import static dev.stator.client.operate.kubernetes.Workloads.CLAIMS;
 import static dev.stator.client.operate.kubernetes.Workloads.CLAIM_PREFIX;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.admin.AdminClient;
+import dev.stator.admin.AdminException;
 import dev.stator.admin.jobs.JobPoller;
 import dev.stator.admin.membership.Removals;
 import dev.stator.client.CommandFailure;
@@ -145,7 +145,8 @@ final class ScaleIn {
 
   private static void remove(AdminClient admin, NodeRecord node) throws InterruptedException {
     var result =
-        new Removals(admin, REMOVAL_TIMEOUT, System.out::println).removeNode(node.nodeId(), /* acceptZoneRisk= */ false);
+        new Removals(admin, REMOVAL_TIMEOUT, System.out::println)
+            .removeNode(node.nodeId(), /* acceptZoneRisk= */ false);
     if (!result.removed()) {
       throw new CommandFailure(
           node.nodeId() + " was not removed. " + result.why(),

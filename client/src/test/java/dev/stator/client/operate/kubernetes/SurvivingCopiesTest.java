@@ -99,7 +99,8 @@ class SurvivingCopiesTest {
                     true,
                     List.of(inTouch).contains(id),
                     1,
-                    MemberClock.UNKNOWN, ""))
+                    MemberClock.UNKNOWN,
+                    ""))
             .toList();
     return new MemberReport(leader, members);
   }

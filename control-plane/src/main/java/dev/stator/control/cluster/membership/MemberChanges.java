@@ -1,7 +1,5 @@
 package dev.stator.control.cluster.membership;
 
-import java.util.Map;
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.AdmitMember;
 import dev.stator.control.core.metadata.MetadataCommand.ChangeProperties;
@@ -18,10 +16,12 @@ import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.membership.MemberClock;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.membership.JoinRequest;
 import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.rpc.membership.MemberProbe;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -145,7 +145,9 @@ public final class MemberChanges {
 
   /** Returns the members other than {@code except} that respond and follow a leader. */
   Set<String> running(ControlPlaneMembers members, String except) {
-    return zonesOfRunning(members.active().stream().filter(member -> !member.id().equals(except)).toList()).keySet();
+    return zonesOfRunning(
+            members.active().stream().filter(member -> !member.id().equals(except)).toList())
+        .keySet();
   }
 
   /** Returns the {@code --az} of each of these members that responds and follows a leader. */
@@ -154,7 +156,9 @@ public final class MemberChanges {
     String clusterId = metadata.get().image().clusterId();
     return probe.describeAll(addresses).values().stream()
         .filter(member -> member.inTouch() && member.clusterId().equals(clusterId))
-.collect(Collectors.toMap(MemberDescription::memberId, MemberDescription::az, (first, _) -> first));
+        .collect(
+            Collectors.toMap(
+                MemberDescription::memberId, MemberDescription::az, (first, _) -> first));
   }
 
   private ControlPlaneMembers changeable(ClusterImage image) {

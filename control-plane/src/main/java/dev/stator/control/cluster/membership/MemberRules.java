@@ -1,14 +1,14 @@
 package dev.stator.control.cluster.membership;
 
-import java.util.Map;
-import dev.stator.rpc.health.ZoneTolerance;
 import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.membership.ControlPlaneMember.State;
 import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.rpc.health.ZoneTolerance;
 import dev.stator.rpc.membership.JoinRequest;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,10 @@ final class MemberRules {
    * @param zones the {@code --az} of each running member
    */
   static @Nullable String zoneRisk(
-      ControlPlaneMembers members, List<String> voters, String memberId, Map<String, String> zones) {
+      ControlPlaneMembers members,
+      List<String> voters,
+      String memberId,
+      Map<String, String> zones) {
     var staying = staying(members, voters);
     var before = tolerance(staying, zones);
     staying.remove(memberId);

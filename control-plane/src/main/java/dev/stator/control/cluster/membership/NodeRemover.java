@@ -1,20 +1,19 @@
 package dev.stator.control.cluster.membership;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
-import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveNode;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Placement;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobSpec;
-import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.membership.RemovedNodes;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.membership.NodeRemoval;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

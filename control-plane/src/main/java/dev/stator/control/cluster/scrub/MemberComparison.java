@@ -1,10 +1,10 @@
 package dev.stator.control.cluster.scrub;
 
-import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.cluster.membership.ControlPlaneGroup;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.apply.MetadataState;
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.proto.membership.MemberDigest;

@@ -1,6 +1,5 @@
 package dev.stator.control.cluster.scrub;
 
-import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -9,6 +8,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.core.reconcile.replica.MajorityCheck;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;

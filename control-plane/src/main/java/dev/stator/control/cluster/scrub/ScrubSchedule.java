@@ -1,6 +1,5 @@
 package dev.stator.control.cluster.scrub;
 
-import java.util.function.Predicate;
 import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -80,7 +80,8 @@ final class ScrubSchedule {
     long intervalMillis = ScrubSettings.INTERVAL.get(image).toMillis();
     var due =
         image.partitions().values().stream()
-            .filter(each -> ageMillis(image, key(each), nowMillis) >= intervalMillis || isDueEarly.test(each))
+            .filter(each ->
+                ageMillis(image, key(each), nowMillis) >= intervalMillis || isDueEarly.test(each))
             .map(ScrubSchedule::key)
             .collect(Collectors.toCollection(HashSet::new));
     if (ageMillis(image, MetadataState.MEMBERS_EQUAL_KEY, nowMillis)

@@ -1,7 +1,7 @@
 package dev.stator.control.core.metadata;
 
-import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.PropertyChange;

@@ -1,14 +1,13 @@
 package dev.stator.control.core.reconcile;
 
-import java.util.TreeSet;
-import java.util.ArrayList;
-import java.util.List;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
-import dev.stator.rpc.health.ZoneTolerance;
-import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.JobSpec;
+import dev.stator.rpc.health.ZoneTolerance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 package dev.stator.control.placement.job;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
-import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.ReplicaCounts;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

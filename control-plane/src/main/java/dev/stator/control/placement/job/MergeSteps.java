@@ -42,7 +42,12 @@ final class MergeSteps {
   /** When work on each merge started. */
   private final StalledJobs begun;
 
-  MergeSteps(NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, StalledJobs begun, SourceComparisons comparisons) {
+  MergeSteps(
+      NodeReports reports,
+      PartitionLeaders leaders,
+      StalledJobs stalls,
+      StalledJobs begun,
+      SourceComparisons comparisons) {
     this.reports = reports;
     this.leaders = leaders;
     this.stalls = stalls;
@@ -87,7 +92,8 @@ final class MergeSteps {
       ClusterImage image,
       JobRecord job,
       PartitionRecord left,
-      PartitionRecord right, boolean differs)
+      PartitionRecord right,
+      boolean differs)
       throws InterruptedException {
     return PolledOperation.poll(
         context.scheduler(),
@@ -106,7 +112,11 @@ final class MergeSteps {
    * resume, so the merge must be repeated.
    */
   private boolean mustCancel(
-      ClusterImage image, JobRecord job, PartitionRecord left, PartitionRecord right, boolean differs) {
+      ClusterImage image,
+      JobRecord job,
+      PartitionRecord left,
+      PartitionRecord right,
+      boolean differs) {
     if (PartitionRecovery.isRefilling(image.propertySet(), right.partitionId())
         || CopyBack.overlaps(image.propertySet(), right.range())) {
       return true;

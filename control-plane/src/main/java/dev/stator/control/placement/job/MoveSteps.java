@@ -1,6 +1,5 @@
 package dev.stator.control.placement.job;
 
-import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -8,6 +7,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.ServingLeader;
+import dev.stator.control.core.reconcile.ZoneRisk;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec.Move;
@@ -69,7 +69,11 @@ final class MoveSteps {
   private final Map<Long, CopyState> copyStates = new ConcurrentHashMap<>();
 
   MoveSteps(
-      NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, SourceComparisons comparisons, LongSupplier nanoTime) {
+      NodeReports reports,
+      PartitionLeaders leaders,
+      StalledJobs stalls,
+      SourceComparisons comparisons,
+      LongSupplier nanoTime) {
     this.reports = reports;
     this.admission = new JobAdmission(reports);
     this.leaders = leaders;

@@ -1,27 +1,27 @@
 package dev.stator.control.placement.job;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Collection;
-import java.util.Objects;
-import java.util.Set;
-import java.util.Map;
-import dev.stator.model.settings.ScrubSettings;
+import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.control.core.reconcile.PolledOperation;
+import dev.stator.control.core.reconcile.ReconcileContext;
+import dev.stator.control.core.reconcile.ServingLeader;
 import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.control.core.reconcile.replica.RowComparison;
-import dev.stator.control.core.reconcile.PolledOperation;
-import dev.stator.control.core.reconcile.ServingLeader;
-import dev.stator.proto.node.OrderResult;
-import dev.stator.control.core.reconcile.ReconcileContext;
-import dev.stator.control.core.nodes.NodeReports;
-import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.JobRecord;
+import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.settings.ScrubSettings;
+import dev.stator.proto.node.OrderResult;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a partition's replicas before a job copies one of them and deletes others. Otherwise a
- * move or merge could replace correct rows with a copy of wrong ones (INV-7). Replicas that are down
- * or do not finish are left out, so they never block a job. Thread-safe for different jobs.
+ * move or merge could replace correct rows with a copy of wrong ones (INV-7). Replicas that are
+ * down or do not finish are left out, so they never block a job. Thread-safe for different jobs.
  */
 final class SourceComparisons {
   private static final String PROGRESS = "compares the replicas";
@@ -59,7 +59,10 @@ final class SourceComparisons {
     if (comparison == null) {
       comparison = start(context, image, job, partition);
     }
-    var result = comparison == null ? new OrderResult.Done() : await(context, comparison, partition, leaving);
+    var result =
+        comparison == null
+            ? new OrderResult.Done()
+            : await(context, comparison, partition, leaving);
     if (result instanceof OrderResult.Working) {
       JobUpdates.progress(context, job, PROGRESS);
     } else {
@@ -116,7 +119,8 @@ final class SourceComparisons {
   private static boolean othersAgree(
       Map<String, Long> digests, PartitionRecord partition, String leaving) {
     return Set.copyOf(digests.values()).size() == 1
-        && partition.replicas().stream().allMatch(id -> id.equals(leaving) || digests.containsKey(id));
+        && partition.replicas().stream()
+            .allMatch(id -> id.equals(leaving) || digests.containsKey(id));
   }
 
   private static OrderResult result(DigestTally tally, PartitionRecord partition) {
@@ -129,6 +133,8 @@ final class SourceComparisons {
                 partition.partitionId(),
                 tally.outvoted().isEmpty()
                     ? "No majority agrees: see docs/operate/recovery/failures.md."
-                    : "Try again when the replica on " + String.join(", ", tally.outvoted()) + " has been rebuilt."));
+                    : "Try again when the replica on "
+                        + String.join(", ", tally.outvoted())
+                        + " has been rebuilt."));
   }
 }

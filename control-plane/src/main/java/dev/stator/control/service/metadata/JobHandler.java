@@ -1,14 +1,12 @@
 package dev.stator.control.service.metadata;
 
 import dev.stator.control.core.metadata.Metadata;
-import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.placement.job.JobQueue;
 import dev.stator.control.placement.job.JobSubmitter;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.Responder;
 import dev.stator.model.Bytes;
-import dev.stator.model.cluster.JobSpec;
 import dev.stator.proto.cluster.JobCodec;
 import dev.stator.proto.wire.JobsReply;
 import dev.stator.proto.wire.JobsRequest;

@@ -19,6 +19,7 @@ import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.runtime.grpc.GrpcChannels;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,23 @@ class MemberRulesTest {
     assertRefused(
         "last voting member",
         MemberRules.removalRefusal(twoLeaving, VOTERS, "c1", Set.copyOf(VOTERS)));
+  }
+
+  @Test
+  void removingARunningMemberOfThreeZonesNeedsConfirmation() {
+    var zones = Map.of("c1", "A", "c2", "B", "c3", "C");
+    assertRefused("the loss of zone A or zone B", MemberRules.zoneRisk(THREE, VOTERS, "c3", zones));
+    assertRefused(
+        "the loss of member c1 or member c2",
+        MemberRules.zoneRisk(THREE, VOTERS, "c3", Map.of("c1", "", "c2", "", "c3", "")));
+    assertNull(MemberRules.zoneRisk(THREE, VOTERS, "c3", Map.of("c1", "A", "c2", "B")), "down");
+    assertNull(MemberRules.zoneRisk(THREE, VOTERS, "c3", Map.of("c1", "A", "c2", "A", "c3", "A")));
+
+    var four = THREE.with(member("c4", "c4", State.VOTER));
+    var voters = List.of("c1", "c2", "c3", "c4");
+    var withSecondInC = Map.of("c1", "A", "c2", "B", "c3", "C", "c4", "C");
+    assertNull(MemberRules.zoneRisk(four, voters, "c3", withSecondInC));
+    assertRefused("the loss of zone C", MemberRules.zoneRisk(four, voters, "c1", withSecondInC));
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.stator.control.cluster.scrub;
 
-import dev.stator.control.core.reconcile.replica.DigestTally;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.replica.DigestTally;
 import dev.stator.model.settings.ScrubSettings;
 import java.time.Duration;
 import java.util.List;

@@ -124,7 +124,8 @@ public final class FakeGroup {
           LogCommand.RaiseSemanticsVersion _,
           TransactionCommand _ ->
           broken.add("the control plane shipped index rows by itself");
-      case LogCommand.Verify _, LogCommand.StopOutvoted _ -> broken.add("the control plane verified");
+      case LogCommand.Verify _, LogCommand.StopOutvoted _ ->
+          broken.add("the control plane verified");
     }
     return new OrderResult.Done();
   }

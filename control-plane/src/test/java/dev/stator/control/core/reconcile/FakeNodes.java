@@ -601,7 +601,8 @@ public final class FakeNodes implements OrderClient {
                   SnapshotProgress.NONE,
                   ClusterVersion.OLDEST,
                   verifyingVectors.contains(nodeId),
-new ReplicaProgress(-1, false, List.of(), copies.contains(nodeId + "/" + partitionId)))
+                  new ReplicaProgress(
+                      -1, false, List.of(), copies.contains(nodeId + "/" + partitionId)))
               .withTransition(group == null ? VoterTransition.NONE : group.transition));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {

@@ -1,22 +1,23 @@
 package dev.stator.control.placement.balance;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.List;
-import dev.stator.model.Bytes;
-import dev.stator.rpc.health.ZoneTolerance;
+
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.placement.job.JobSubmitter;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.rpc.control.RefusedException.ZoneRiskException;
+import dev.stator.rpc.health.ZoneTolerance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 /** No drain or move lets one zone stop a partition unless the operator has accepted that. */
 class ZoneRiskTest extends BalancerFixture {
@@ -114,7 +115,8 @@ class ZoneRiskTest extends BalancerFixture {
 
   private Set<String> criticalZones() {
     return image().partitions().values().stream()
-        .flatMap(each -> ZoneTolerance.ofReplicas(image(), each.replicas()).criticalZones().stream())
+        .flatMap(
+            each -> ZoneTolerance.ofReplicas(image(), each.replicas()).criticalZones().stream())
         .collect(Collectors.toSet());
   }
 

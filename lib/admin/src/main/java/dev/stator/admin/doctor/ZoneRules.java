@@ -1,19 +1,18 @@
 package dev.stator.admin.doctor;
 
-import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.rpc.health.ZoneToleranceRules;
-import dev.stator.rpc.health.ZoneTolerance;
 import static dev.stator.runtime.health.Finding.Check.ZONES;
 
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.rpc.health.Server;
 import dev.stator.rpc.health.Survey;
+import dev.stator.rpc.health.ZoneTolerance;
+import dev.stator.rpc.health.ZoneToleranceRules;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.security.ProcessRole;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,8 +54,8 @@ final class ZoneRules {
           return local.size() == 1 ? local.iterator().next() : server.machine();
         };
     if (ZoneToleranceRules.members(survey.members()).isEmpty()) {
- findings.addAll(members(survey.servers(ProcessRole.CONTROL_PLANE), location));
-}
+      findings.addAll(members(survey.servers(ProcessRole.CONTROL_PLANE), location));
+    }
     var routers = survey.servers(ProcessRole.ROUTER);
     if (routers.size() == 1
         || group(routers, location).values().stream()
@@ -162,13 +161,13 @@ final class ZoneRules {
     var byLocation = group(members, location);
     return new ZoneTolerance(members.stream().map(location).toList())
         .criticalZones().stream()
-        .filter(byLocation::containsKey)
-        .map(byLocation::get)
-        .map(together ->
-            ZONES.warning(
-                Survey.names(together),
-                "These members share a zone or machine, whose loss stops the control plane.",
-                "Replace members with new ones in other zones; see 'stator cluster members --help'."))
-        .toList();
+            .filter(byLocation::containsKey)
+            .map(byLocation::get)
+            .map(together ->
+                ZONES.warning(
+                    Survey.names(together),
+                    "These members share a zone or machine, whose loss stops the control plane.",
+                    "Replace members with new ones in other zones; see 'stator cluster members --help'."))
+            .toList();
   }
 }

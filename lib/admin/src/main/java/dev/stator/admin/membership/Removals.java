@@ -42,7 +42,8 @@ public final class Removals {
     String reported = "";
     var poll = Poll.of(timeout, POLL_INTERVAL);
     while (true) {
-      switch (admin.ask(client -> new MembershipClient(client).removeNode(nodeId, acceptZoneRisk))) {
+      switch (admin.ask(
+          client -> new MembershipClient(client).removeNode(nodeId, acceptZoneRisk))) {
         case NodeRemoval.Removed _ -> {
           return new NodeResult(true, drain, "");
         }

@@ -26,7 +26,8 @@ public record PartitionVerdict(
     /**
      * @param unconfirmedCopy whether the rows may only repeat another replica's, and so do not vote
      */
-    record Digest(String nodeId, long index, long digest, long rows, boolean unconfirmedCopy) implements ReplicaAnswer {
+    record Digest(String nodeId, long index, long digest, long rows, boolean unconfirmedCopy)
+        implements ReplicaAnswer {
       public Digest(String nodeId, long index, long digest, long rows) {
         this(nodeId, index, digest, rows, false);
       }

@@ -212,7 +212,8 @@ final class SurveyFixture {
                 running,
                 running && draft.inTouch,
                 1,
-                memberClocks.getOrDefault(name, MemberClock.UNKNOWN), draft.az));
+                memberClocks.getOrDefault(name, MemberClock.UNKNOWN),
+                draft.az));
       } else if (draft.role == ProcessRole.STORAGE_NODE) {
         nodes.put(
             name,

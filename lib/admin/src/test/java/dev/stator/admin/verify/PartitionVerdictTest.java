@@ -29,7 +29,8 @@ class PartitionVerdictTest {
     assertEquals(List.of("n1", "n2", "n3"), tie.different());
 
     var third = new ReplicaAnswer.Digest("n1", 1, 6, 7);
-    assertEquals(List.of("n3"), new PartitionVerdict(3, 1, List.of(third, other, copy), null).outvoted());
+    assertEquals(
+        List.of("n3"), new PartitionVerdict(3, 1, List.of(third, other, copy), null).outvoted());
   }
 
   @Test

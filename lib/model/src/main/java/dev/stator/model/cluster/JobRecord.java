@@ -29,7 +29,8 @@ public record JobRecord(
   public static final String PRESPLIT = "table ";
 
   /** The reason of a drain or move that may let one zone stop a partition. It is stored. */
-  public static final String ZONE_RISK_ACCEPTED = "The operator accepted the risk of a zone's loss.";
+  public static final String ZONE_RISK_ACCEPTED =
+      "The operator accepted the risk of a zone's loss.";
 
   public enum State {
     RUNNING,

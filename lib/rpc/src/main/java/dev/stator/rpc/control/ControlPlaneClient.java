@@ -1,6 +1,5 @@
 package dev.stator.rpc.control;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.model.cluster.ClusterImage;
@@ -38,6 +37,7 @@ import dev.stator.proto.wire.SubmitJobRequest;
 import dev.stator.proto.wire.UpdateTableRequest;
 import dev.stator.proto.wire.UpgradeRequest;
 import dev.stator.proto.wire.UpgradeStatusMessage;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import io.grpc.Channel;
@@ -191,7 +191,8 @@ public final class ControlPlaneClient implements AutoCloseable {
     var request =
         SubmitJobRequest.newBuilder()
             .setRequestId(requestId())
-            .setSpec(JobCodec.encode(spec)).setAcceptZoneRisk(acceptZoneRisk)
+            .setSpec(JobCodec.encode(spec))
+            .setAcceptZoneRisk(acceptZoneRisk)
             .build();
     return JobCodec.decode(leader(TIMEOUT, stub -> stub.submitJob(request)).getJob());
   }

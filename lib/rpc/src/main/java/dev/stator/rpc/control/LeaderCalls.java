@@ -1,10 +1,10 @@
 package dev.stator.rpc.control;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.proto.wire.ControlPlaneServiceGrpc;
 import dev.stator.proto.wire.ControlPlaneServiceGrpc.ControlPlaneServiceBlockingStub;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.runtime.grpc.StatusText;
 import dev.stator.runtime.retry.Backoff;
 import io.grpc.Channel;
@@ -125,7 +125,9 @@ final class LeaderCalls {
       case FAILED_PRECONDITION, INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED -> {
         var description = e.getStatus().getDescription();
         String message = description == null ? StatusText.of(e.getStatus()) : description;
-        throw ZoneRiskException.isCauseOf(e) ? new ZoneRiskException(message) : new RefusedException(message);
+        throw ZoneRiskException.isCauseOf(e)
+            ? new ZoneRiskException(message)
+            : new RefusedException(message);
       }
       case OUT_OF_RANGE ->
           throw new RequestException(

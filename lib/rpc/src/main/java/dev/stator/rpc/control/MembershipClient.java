@@ -32,13 +32,18 @@ public final class MembershipClient {
 
   /** Starts the removal of a member. Returns whether the removal is complete. */
   public boolean removeMember(String memberId, boolean acceptZoneRisk) {
-    var request = RemoveMemberRequest.newBuilder().setMemberId(memberId).setAcceptZoneRisk(acceptZoneRisk).build();
+    var request =
+        RemoveMemberRequest.newBuilder()
+            .setMemberId(memberId)
+            .setAcceptZoneRisk(acceptZoneRisk)
+            .build();
     return leader(stub -> stub.removeMember(request)).getRemoved();
   }
 
   /** Takes the next step of a node's removal. */
   public NodeRemoval removeNode(String nodeId, boolean acceptZoneRisk) {
-    var request = RemoveNodeRequest.newBuilder().setNodeId(nodeId).setAcceptZoneRisk(acceptZoneRisk).build();
+    var request =
+        RemoveNodeRequest.newBuilder().setNodeId(nodeId).setAcceptZoneRisk(acceptZoneRisk).build();
     return NodeRemoval.decode(leader(stub -> stub.removeNode(request)));
   }
 

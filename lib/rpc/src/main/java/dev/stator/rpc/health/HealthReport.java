@@ -41,7 +41,7 @@ public record HealthReport(List<Finding> findings) {
                 RouterRules.check(survey),
                 MemberRules.check(survey.members()),
                 ReplicaRules.check(survey),
-ZoneToleranceRules.check(survey),
+                ZoneToleranceRules.check(survey),
                 CopyBackRules.check(survey.snapshot().image()),
                 ApiFaultRules.check(survey),
                 ClockRules.check(survey),

@@ -1,14 +1,13 @@
 package dev.stator.rpc.health;
 
-import java.util.stream.Collectors;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.Objects;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.NodeRecord;
 import java.util.Collections;
 import java.util.List;
-import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.cluster.NodeRecord;
-import dev.stator.model.cluster.ClusterImage;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Calculates whether a Raft group survives the loss of any one zone. The control plane uses it to

@@ -1,14 +1,14 @@
 package dev.stator.rpc.health;
 
-import java.util.Set;
-import java.util.TreeMap;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.NodeRecord;
+import dev.stator.rpc.membership.MemberReport;
+import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.FindingLimits;
 import java.util.ArrayList;
 import java.util.List;
-import dev.stator.rpc.membership.MemberReport;
-import dev.stator.runtime.health.FindingLimits;
-import dev.stator.runtime.health.Finding;
-import dev.stator.model.cluster.NodeRecord;
-import dev.stator.model.cluster.ClusterImage;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Reports the partitions and the control plane if the loss of one zone would stop them. */
 public final class ZoneToleranceRules {

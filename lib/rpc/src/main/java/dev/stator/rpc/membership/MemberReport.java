@@ -28,7 +28,7 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       boolean inTouch,
       long appliedIndex,
       MemberClock clock,
- String az) {}
+      String az) {}
 
   /** Asks the members at these addresses, and those that they name. Null if none responds. */
   public static @Nullable MemberReport collect(MemberProbe current, List<String> addresses)
@@ -56,7 +56,8 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       members.add(
           own == null
               ? new Member(member, votes, false, false, -1, MemberClock.UNKNOWN, "")
-              : new Member(member, votes, true, own.inTouch(), own.appliedIndex(), own.clock(), own.az()));
+              : new Member(
+                  member, votes, true, own.inTouch(), own.appliedIndex(), own.clock(), own.az()));
     }
     return new MemberReport(newest.leads() ? newest.memberId() : null, members);
   }

@@ -1,6 +1,5 @@
 package dev.stator.router.console.cluster;
 
-import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import dev.stator.admin.jobs.SplitKey;
 import dev.stator.admin.overview.ClusterOverview;
 import dev.stator.admin.overview.KeyspaceIndex;
@@ -15,6 +14,7 @@ import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.endpoint.ConsoleJson;
 import dev.stator.router.console.endpoint.ConsoleServices;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
+import dev.stator.rpc.control.RefusedException.ZoneRiskException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package dev.stator.router.request.table;
 
-import dev.stator.proto.definition.DeletedTableAccess;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.router.security.policy.NamedPolicy;
 import dev.stator.runtime.memory.MemoryBudget;
 import java.util.function.Supplier;

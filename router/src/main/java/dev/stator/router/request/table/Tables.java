@@ -1,15 +1,15 @@
 package dev.stator.router.request.table;
 
-import java.util.Map;
-import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.EndedStream;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.router.security.auth.Principal;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

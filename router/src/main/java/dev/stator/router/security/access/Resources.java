@@ -1,8 +1,8 @@
 package dev.stator.router.security.access;
 
-import dev.stator.model.cluster.TableDescriptor;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -86,7 +86,11 @@ public final class Resources {
     return new Resource(
         arn,
         arn,
-        () -> tagged == null ? tables.tagsOfDeleted(TableArn.of(stream.table()), stream.table().tableUuid(), label) : tags(tagged, label),
+        () ->
+            tagged == null
+                ? tables.tagsOfDeleted(
+                    TableArn.of(stream.table()), stream.table().tableUuid(), label)
+                : tags(tagged, label),
         policies.find(stream.table(), label));
   }
 

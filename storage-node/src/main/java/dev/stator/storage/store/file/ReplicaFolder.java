@@ -75,7 +75,9 @@ public final class ReplicaFolder {
     DurableFile.replace(outvoted(), new byte[0]);
   }
 
-  /** Returns the marker of a replica whose rows came from a snapshot, and were not compared since. */
+  /**
+   * Returns the marker of a replica whose rows came from a snapshot, and were not compared since.
+   */
   public Path copied() {
     return root.resolve("copied");
   }

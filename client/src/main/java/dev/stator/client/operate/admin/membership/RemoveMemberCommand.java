@@ -39,7 +39,8 @@ final class RemoveMemberCommand implements Callable<Integer> {
 
   private int run() throws InterruptedException {
     try (var admin = options.connect()) {
-      boolean removed = zoneRisk.confirm(accept -> options.removals(admin).removeMember(memberId, accept));
+      boolean removed =
+          zoneRisk.confirm(accept -> options.removals(admin).removeMember(memberId, accept));
       options.printJson(MembershipJson.memberRemoval(memberId, removed));
       if (!removed) {
         throw new CommandFailure(

@@ -1,8 +1,8 @@
 package dev.stator.client.operate.admin.membership;
 
-import picocli.CommandLine.Option;
-import dev.stator.client.CommandFailure;
 import dev.stator.admin.AdminException;
+import dev.stator.client.CommandFailure;
+import picocli.CommandLine.Option;
 
 /** The confirmation of a change that lets one zone stop a partition or the control plane. */
 public final class ZoneRiskOption {

@@ -34,7 +34,8 @@ public record DigestTally(int size, Map<String, Long> digests, Set<String> copie
 
   /** Returns the IDs whose digest more than half of the whole group has. */
   public List<String> majority() {
-    var votes = digests.keySet().stream().filter(id -> !copies.contains(id)).map(digests::get).toList();
+    var votes =
+        digests.keySet().stream().filter(id -> !copies.contains(id)).map(digests::get).toList();
     return digests.keySet().stream()
         .filter(id -> 2 * Collections.frequency(votes, digests.get(id)) > size)
         .sorted()

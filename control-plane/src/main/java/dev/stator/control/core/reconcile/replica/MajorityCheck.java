@@ -1,6 +1,5 @@
 package dev.stator.control.core.reconcile.replica;
 
-import java.util.function.LongSupplier;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
@@ -9,9 +8,8 @@ import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.retry.Backoff;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +55,8 @@ public final class MajorityCheck {
       throws InterruptedException {
     long verifyId = RANDOM.nextLong() | Long.MIN_VALUE;
     var comparison =
-        new RowComparison(orders, leader, nodes, partition.partitionId(), verifyId, System::nanoTime);
+        new RowComparison(
+            orders, leader, nodes, partition.partitionId(), verifyId, System::nanoTime);
     var backoff = Backoff.ofMillis(POLL_MILLIS_MIN, POLL_MILLIS_MAX);
     while (!comparison.poll() && !cancelled.getAsBoolean()) {
       Thread.sleep(backoff.next());
@@ -67,7 +66,12 @@ public final class MajorityCheck {
 
   /** Commits a Verify entry. Returns one poller for each node, or none if that failed. */
   static List<DigestPoller> start(
-      OrderClient orders, NodeRecord leader, List<NodeRecord> nodes, long id, long verifyId, LongSupplier nanoTime) {
+      OrderClient orders,
+      NodeRecord leader,
+      List<NodeRecord> nodes,
+      long id,
+      long verifyId,
+      LongSupplier nanoTime) {
     var entry = orders.verify(leader, id, verifyId);
     if (!(entry.order() instanceof OrderResult.Done)) {
       return List.of();
@@ -78,7 +82,7 @@ public final class MajorityCheck {
                 entry.index(),
                 () -> orders.digest(node, id, verifyId),
                 () -> orders.replicaStatus(node, id),
- nanoTime))
+                nanoTime))
         .toList();
   }
 

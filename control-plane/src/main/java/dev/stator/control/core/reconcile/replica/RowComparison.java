@@ -1,18 +1,15 @@
 package dev.stator.control.core.reconcile.replica;
 
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import dev.stator.runtime.concurrent.Parallel;
-import dev.stator.proto.node.OrderResult;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.cluster.NodeRecord;
-import org.jspecify.annotations.Nullable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One comparison of a partition's rows at a Verify entry. It stops the replicas that differ from a

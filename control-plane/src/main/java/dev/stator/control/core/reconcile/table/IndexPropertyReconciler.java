@@ -1,6 +1,5 @@
 package dev.stator.control.core.reconcile.table;
 
-import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -8,6 +7,7 @@ import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
+import dev.stator.proto.definition.DeletedTableAccess;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,7 +24,11 @@ public final class IndexPropertyReconciler implements Reconciler {
     if (image.version() != checkedVersion) {
       checkedVersion = image.version();
       removals =
-          Stream.of(IndexProperties.orphans(image), ResourcePolicyKeys.orphans(image), DeletedTableAccess.orphans(image)).flatMap(List::stream)
+          Stream.of(
+                  IndexProperties.orphans(image),
+                  ResourcePolicyKeys.orphans(image),
+                  DeletedTableAccess.orphans(image))
+              .flatMap(List::stream)
               .limit(KEYS_PER_COMMAND_MAX)
               .map(PropertyChange::remove)
               .toList();

@@ -1,12 +1,11 @@
 package dev.stator.control.core.reconcile.table;
 
-import dev.stator.control.core.metadata.MetadataResult;
-import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.ActivateTable;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTable;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
+import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
@@ -23,6 +22,7 @@ import dev.stator.model.key.Keyspace;
 import dev.stator.model.load.TableLoad;
 import dev.stator.model.table.Slices;
 import dev.stator.proto.cluster.ClusterCodec;
+import dev.stator.proto.definition.DeletedTableAccess;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
@@ -174,7 +174,10 @@ public final class TableReconciler implements Reconciler {
     if (!changes.isEmpty()
         && context.propose(new MetadataCommand.ChangeProperties(changes))
             instanceof MetadataResult.Refused(var reason)) {
-      LOG.warn("Table {} stays DELETING until its tags and policy can be kept: {}", table.name(), reason);
+      LOG.warn(
+          "Table {} stays DELETING until its tags and policy can be kept: {}",
+          table.name(),
+          reason);
       return false;
     }
     return true;

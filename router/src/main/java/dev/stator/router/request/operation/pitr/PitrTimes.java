@@ -121,8 +121,8 @@ public final class PitrTimes {
   }
 
   /**
-   * The policy and tags of a table grant no access to other tables with its name. Those that a deleted
-   * table had can still deny access.
+   * The policy and tags of a table grant no access to other tables with its name. Those that a
+   * deleted table had can still deny access.
    */
   private static void authorize(Call call, TableArn source, Point point, String action) {
     var image = call.services().properties().image();
