@@ -42,7 +42,9 @@ final class JobGenerator {
     if (job != null) {
       // The balancer's jobs have shorter timeouts, and its merges can be cancelled.
       var origin = random.nextInt(AUTOMATIC_ONE_IN) == 0 ? JobRecord.BALANCER : "operator";
-      world.controlPlane().submit(new MetadataCommand.SubmitJob(job, origin, JobRecord.ZONE_RISK_ACCEPTED));
+      world
+          .controlPlane()
+          .submit(new MetadataCommand.SubmitJob(job, origin, JobRecord.ZONE_RISK_ACCEPTED));
     }
     world.simulation().later(random.nextLong(INTERVAL_NANOS_MAX), this::submitNext);
   }

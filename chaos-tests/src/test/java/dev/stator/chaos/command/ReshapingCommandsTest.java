@@ -200,7 +200,11 @@ class ReshapingCommandsTest {
     process(nodeId).kill();
     var drain = type("drain --accept-zone-risk " + nodeId + " --json");
     while (drain.err().contains("Start another storage node first.")) {
-      drain = type("drain --accept-zone-risk " + nodeId + " --json"); // the one that was started is not heard of yet
+      drain =
+          type(
+              "drain --accept-zone-risk "
+                  + nodeId
+                  + " --json"); // the one that was started is not heard of yet
     }
     assertEquals(nodeId, text(done(drain), "node"));
     await(

@@ -49,7 +49,7 @@ public final class ZoneToleranceRules {
                 List.of("zone " + zone),
                 "The loss of this zone stops " + ZoneTolerance.listPartitions(partitionIds) + ".",
                 "Start a node in a third zone, or undo its drain. The balancer then spreads the replicas; see 'stator cluster balancer status'.")));
-    return findings;
+    return List.copyOf(findings);
   }
 
   /** Reports nothing while a member is down, because only a running member tells its zone. */
