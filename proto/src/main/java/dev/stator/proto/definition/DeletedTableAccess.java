@@ -1,5 +1,6 @@
 package dev.stator.proto.definition;
 
+import org.jspecify.annotations.Nullable;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
@@ -41,7 +42,7 @@ public final class DeletedTableAccess {
       tagsByLabel.put("", definition.tags());
       String policy = image.properties().get(ResourcePolicyKeys.of(table, ""));
       if (policy != null) {
-        changes.add(PropertyChange.put(policyKey(tableKey, table.tableUuid()), policy));
+        changes.add(PropertyChange.put(policyKey(tableKey, table.tableUuid()), encodePolicy(policy)));
       }
     }
     tagsByLabel.forEach((label, tags) -> {
@@ -51,6 +52,22 @@ public final class DeletedTableAccess {
       }
     });
     return changes;
+  }
+
+  private static String encodePolicy(String stored) {
+    return JsonText.compact(
+        JsonFactories.TABLE_DEFINITION,
+        out -> {
+          out.writeStartObject();
+          out.writeStringField("Policy", stored);
+          out.writeEndObject();
+        });
+  }
+
+  /** Returns the value that a live table's policy would have, or null. */
+  public static @Nullable String policy(ClusterImage image, String policyKey) {
+    String stored = image.properties().get(policyKey);
+    return stored == null ? null : JsonTree.read(stored).text("Policy");
   }
 
   private static String encode(Map<String, String> tags) {
@@ -76,7 +93,6 @@ public final class DeletedTableAccess {
         : TableDefinitionCodec.tags(JsonTree.read(stored).object("Tags"));
   }
 
-  /** Returns the key of the table's policy, whose value has the format of a live table's. */
   public static String policyKey(String tableKey, String tableUuid) {
     return key(tableKey, tableUuid, ResourcePolicyKeys.TABLE_SUFFIX);
   }

@@ -36,7 +36,7 @@ public enum PropertyFamily {
       "Delete or shorten resource-based policies.",
       tableKey("resource-policy", ROUTER, "StoredResourcePolicy").custom(),
       key("stream-policy/", ROUTER, "StoredResourcePolicy").custom(),
-      key("deleted-table/", ADMIN, "DeletedTableAccess").custom()),
+      key("deleted-table/", ADMIN, "DeletedTableAccess")),
 
   /** IAM requests stop 1 MB earlier, which leaves room to restore the administrator's access. */
   IDENTITIES(

@@ -50,22 +50,22 @@ public final class ResourcePolicies {
    * @param streamLabel empty for the table's own policy
    */
   public @Nullable NamedPolicy find(TableRecord table, String streamLabel) {
-    return find(
-        ResourcePolicyKeys.of(table, streamLabel),
-        () -> TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel));
+    var key = ResourcePolicyKeys.of(table, streamLabel);
+    var stored = map.get().properties().get(key);
+    return stored == null
+        ? null
+        : parse(key, stored, () -> TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel));
   }
 
   /** Returns the policy that a deleted table had, or null. */
   public @Nullable NamedPolicy ofDeleted(TableArn arn, String tableUuid) {
     var tableKey = ClusterImage.tableKey(arn.account(), arn.region(), arn.name());
-    return find(DeletedTableAccess.policyKey(tableKey, tableUuid), arn::toString);
+    var key = DeletedTableAccess.policyKey(tableKey, tableUuid);
+    var stored = DeletedTableAccess.policy(map.get(), key);
+    return stored == null ? null : parse(key, stored, arn::toString);
   }
 
-  private @Nullable NamedPolicy find(String key, Supplier<String> arn) {
-    var stored = map.get().properties().get(key);
-    if (stored == null) {
-      return null;
-    }
+  private NamedPolicy parse(String key, String stored, Supplier<String> arn) {
     var cached = cache.getIfPresent(key);
     if (cached == null || !cached.stored().equals(stored)) {
       cached = new Parsed(stored, StoredResourcePolicy.decode(stored).policy(arn.get()));

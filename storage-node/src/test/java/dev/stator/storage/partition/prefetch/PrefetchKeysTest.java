@@ -74,7 +74,7 @@ class PrefetchKeysTest {
       RaiseSemanticsVersion TrimReceipts SetTable DropTable SetTableAccess Verify PrepareSplit Split
       SplitDone CancelSplit MergeBegin MergeRows MergeCommit MergeCancel MergeSettled Freeze Unfreeze
       Retire TrimStreams RollShards RaiseShardFloor SkipSequenceNumbers ListExpiries IndexesShipped
-      Reindex RaiseBounds AddConsumer RemoveConsumer Acknowledge CloseTime Limit
+      Reindex RaiseBounds AddConsumer RemoveConsumer Acknowledge CloseTime Limit StopOutvoted
       """;
 
   @TempDir Path root;
