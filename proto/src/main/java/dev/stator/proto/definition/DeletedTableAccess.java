@@ -1,6 +1,5 @@
 package dev.stator.proto.definition;
 
-import org.jspecify.annotations.Nullable;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the tags and the resource-based policy of a deleted table in {@link ClusterProperties}, so
@@ -42,7 +42,8 @@ public final class DeletedTableAccess {
       tagsByLabel.put("", definition.tags());
       String policy = image.properties().get(ResourcePolicyKeys.of(table, ""));
       if (policy != null) {
-        changes.add(PropertyChange.put(policyKey(tableKey, table.tableUuid()), encodePolicy(policy)));
+        changes.add(
+            PropertyChange.put(policyKey(tableKey, table.tableUuid()), encodePolicy(policy)));
       }
     }
     tagsByLabel.forEach((label, tags) -> {

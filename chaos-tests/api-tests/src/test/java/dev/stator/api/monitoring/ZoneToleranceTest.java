@@ -1,19 +1,21 @@
 package dev.stator.api.monitoring;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestCluster;
-import dev.stator.client.support.cluster.ClusterSpec;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** A drain that gives up a zone needs confirmation, and every health output then reports it. */
 @Slow
 class ZoneToleranceTest {
   private static final List<HealthOutputs.Expected> EXPOSED =
-      List.of(new HealthOutputs.Expected("ZONES", "FAILURE", "zone A: The loss of this zone stops"));
+      List.of(
+          new HealthOutputs.Expected("ZONES", "FAILURE", "zone A: The loss of this zone stops"));
 
   @Test
   void theDrainOfTheOnlyNodeOfAZoneIsConfirmedAndReported() {

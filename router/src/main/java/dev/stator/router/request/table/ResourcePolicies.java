@@ -54,7 +54,10 @@ public final class ResourcePolicies {
     var stored = map.get().properties().get(key);
     return stored == null
         ? null
-        : parse(key, stored, () -> TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel));
+        : parse(
+            key,
+            stored,
+            () -> TableArn.of(table) + (streamLabel.isEmpty() ? "" : "/stream/" + streamLabel));
   }
 
   /** Returns the policy that a deleted table had, or null. */
