@@ -230,6 +230,7 @@ class MajorityTest extends StorageNodesFixture {
   }
 
   private void rebuild(String id) {
+    publish(partition()); // A replica that joins learns its peers from the map.
     changeVoters(peers().stream().filter(peer -> !peer.nodeId().equals(id)).toList());
     assertEquals(new OrderResult.Done(), client(id).removeReplica(token(id), 1));
     assertEquals(

@@ -95,6 +95,7 @@ class ZoneRiskTest extends BalancerFixture {
     assertTrue(isWorse("AAB", "AAA"));
     assertTrue(isWorse("ABC", "AB"));
     assertTrue(isWorse("AABBC", "AABB"));
+    assertTrue(isWorse("ABCC", "BCC"));
     assertFalse(isWorse("AAA", "AAA"));
     assertFalse(isWorse("AAB", "ABB"));
     assertFalse(isWorse("A", "B"));

@@ -45,16 +45,17 @@ public record ZoneTolerance(List<String> zones) {
   }
 
   /**
-   * Whether one zone can stop the group, and either could not before or now has more of its voters.
-   * A group that has always depended on one zone can therefore change within that zone.
+   * Whether one zone can stop the group, and the fullest zone outweighs the others by more than
+   * before. A group that has always depended on one zone can therefore change within that zone.
    */
   public boolean isWorseThan(ZoneTolerance before) {
-    return !criticalZones().isEmpty()
-        && (before.criticalZones().isEmpty() || mostInOneZone() > before.mostInOneZone());
+    return !criticalZones().isEmpty() && excess() > before.excess();
   }
 
-  private int mostInOneZone() {
-    return zones.stream().mapToInt(zone -> Collections.frequency(zones, zone)).max().orElse(0);
+  /** Returns the voters in the fullest zone minus those in all other zones. */
+  private int excess() {
+    int most = zones.stream().mapToInt(zone -> Collections.frequency(zones, zone)).max().orElse(0);
+    return 2 * most - zones.size();
   }
 
   /** Returns a phrase such as "partitions 1, 2 and 8 more". */

@@ -52,7 +52,7 @@ public final class ZoneToleranceRules {
     return List.copyOf(findings);
   }
 
-  /** Reports nothing while a member is down, because only a running member tells its zone. */
+  /** Reports nothing while a member is joining, leaving or down. Only a running one tells its zone. */
   public static List<Finding> members(MemberReport report) {
     var voters = report.members().stream().filter(MemberReport.Member::votes).toList();
     var zones =
@@ -62,7 +62,7 @@ public final class ZoneToleranceRules {
     var critical = new ZoneTolerance(zones).criticalZones();
     if (critical.isEmpty()
         || Set.copyOf(zones).size() == 1
-        || !voters.stream().allMatch(MemberReport.Member::running)) {
+        || !report.healthy()) {
       return List.of();
     }
     return List.of(

@@ -18,7 +18,7 @@ public final class ZoneRiskOption {
   }
 
   /** Requests the change. If it needs confirmation, asks in a terminal and requests it again. */
-  @SuppressWarnings("SystemConsoleNull") // It can be null again since JDK 25.
+  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal
   public <T> T confirm(Change<T> change) throws InterruptedException {
     try {
       return change.request(accepted);
