@@ -52,7 +52,9 @@ public final class ZoneToleranceRules {
     return List.copyOf(findings);
   }
 
-  /** Reports nothing while a member is joining, leaving or down. Only a running one tells its zone. */
+  /**
+   * Reports nothing while a member is joining, leaving or down. Only a running one tells its zone.
+   */
   public static List<Finding> members(MemberReport report) {
     var voters = report.members().stream().filter(MemberReport.Member::votes).toList();
     var zones =
@@ -60,9 +62,7 @@ public final class ZoneToleranceRules {
             .map(member -> ZoneTolerance.zoneOfMember(member.recorded().id(), member.az()))
             .toList();
     var critical = new ZoneTolerance(zones).criticalZones();
-    if (critical.isEmpty()
-        || Set.copyOf(zones).size() == 1
-        || !report.healthy()) {
+    if (critical.isEmpty() || Set.copyOf(zones).size() == 1 || !report.healthy()) {
       return List.of();
     }
     return List.of(
