@@ -53,6 +53,7 @@ public record Invocation(
   private static ModelOperation operation(LogCommand.Body body) {
     return switch (body) {
       case LogCommand.WriteItem _ -> throw new IllegalStateException("a write was not registered");
+      case LogCommand.Verify(var verifyId) -> new ModelOperation.Verify(verifyId);
       case LogCommand.PrepareSplit prepare -> new ModelOperation.PrepareSplit(prepare);
       case LogCommand.Split split -> new ModelOperation.Split(split);
       case LogCommand.CancelSplit cancel -> new ModelOperation.CancelSplit(cancel);

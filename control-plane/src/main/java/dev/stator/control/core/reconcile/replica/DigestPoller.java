@@ -70,6 +70,11 @@ final class DigestPoller {
     return digest;
   }
 
+  /** Whether the digest is of another entry with the same ID, and so cannot be compared. */
+  boolean isOfAnotherEntry() {
+    return digest != null && digest.index() != entryIndex;
+  }
+
   boolean failed() {
     return failed;
   }

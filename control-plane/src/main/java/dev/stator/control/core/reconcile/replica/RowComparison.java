@@ -51,7 +51,7 @@ public final class RowComparison {
     var digests = new TreeMap<String, Long>();
     for (int i = 0; i < pollers.size(); i++) {
       var digest = pollers.get(i).digest();
-      if (digest != null && digest.broken().isEmpty()) {
+      if (digest != null && digest.broken().isEmpty() && !pollers.get(i).isOfAnotherEntry()) {
         digests.put(nodes.get(i).nodeId(), digest.digest());
       }
     }
