@@ -36,11 +36,11 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     check_stream(database.api, expected)
     if "protection" in expected:
         protection.check(database, expected["protection"])
+    if "features" in expected:
+        features.check(database, expected, same_caller=not secure)
     if "schedules" in expected:
         schedules.check(database, expected["schedules"])
         triggers.check(database)
-    if "features" in expected:
-        features.check(database, expected, same_caller=not secure)
     if "identities" in expected:
         identities.check(database.api, expected["identities"])
         if "unsafePolicies" in expected["identities"]:

@@ -147,7 +147,10 @@ class Scenario:
         def complete() -> bool:
             modify_order(self.api)
             text = request(ROUTER_PORT, "GET", "/metrics").body
-            return all(f"stator_trigger_{name}_total{{" in text for name in counters)
+            missing = {name for name in counters if f"stator_trigger_{name}_total{{" not in text}
+            if missing and missing <= {"changes_given_up", "trims"}:  # Undelivered records do not expire.
+                self.stator.output("stream trim Orders --accept-data-loss")
+            return not missing
 
         wait_until(f"the trigger counters {counters} have samples", complete)
         self.command("trigger list")
