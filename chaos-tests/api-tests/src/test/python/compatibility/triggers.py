@@ -30,6 +30,18 @@ def write(database: Database) -> None:
     put_and_await_delivery(database, "before-the-upgrade")
 
 
+def stopped(database: Database) -> list[str]:
+    return [each["trigger"] for each in database.admin("trigger list")["triggers"] if each["state"] == "STOPPED"]
+
+
 def check(database: Database) -> None:
+    """On an open cluster, the triggers must wait for their approval, and then deliver what was written meanwhile."""
+    if not database.api.admin:
+        database.api.call("PutItem", TableName="Ledger", Item={"id": {"S": "before-the-approval"}})
+        wait_until("both triggers are stopped", lambda: len(stopped(database)) == len(DIRECTORIES))
+        expect(not any(delivered("before-the-approval")), "A trigger has delivered without approval")
+        for name in stopped(database):
+            database.stator.output(f"trigger approve {name} --yes {database.endpoint_flag}")
+        wait_until("the approved triggers have caught up", lambda: all(delivered("before-the-approval")))
     put_and_await_delivery(database, "after-the-upgrade")
     expect(not any(delivered("before-the-upgrade")), "A trigger has delivered a record from before its checkpoint")
