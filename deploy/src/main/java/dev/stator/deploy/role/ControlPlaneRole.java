@@ -255,7 +255,7 @@ final class ControlPlaneRole implements Role {
       throw new SettingsException("--member-record must be outside --data, on another disk.");
     }
     warnings.accept(
-        "%s is inside --data, so a start without the data disk may form a new cluster. Set --member-record to a file on another disk."
+        "%s is inside --data, so a start without the data disk may form a new cluster. Set --member-record to a file on another disk, as the systemd units do."
             .formatted(record.file()));
     return Optional.empty();
   }

@@ -23,7 +23,7 @@ final class Chromium implements AutoCloseable {
   private static final List<String> FLAGS =
       List.of(
           // This rule also covers IP addresses in URLs.
-          "--host-resolver-rules=MAP rebound.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
+          "--host-resolver-rules=MAP rebound.test 127.0.0.1, MAP listed.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
           "--no-proxy-server",
           "--disable-background-networking",
           "--disable-component-update",

@@ -18,6 +18,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * faster.
  */
 public final class ConsoleCluster implements AutoCloseable {
+  static final String LISTED_HOST = "listed.test";
+
   private final TestProcess process;
   private final URI endpoint;
   private final DynamoDbClient dynamo;
@@ -34,12 +36,12 @@ public final class ConsoleCluster implements AutoCloseable {
 
   public static ConsoleCluster start() {
     if (Boolean.getBoolean("stator.test.console.local")) {
-      var local = LocalStator.inMemory();
+      var local = LocalStator.inMemory("--console-hosts=" + LISTED_HOST);
       return new ConsoleCluster(local.process(), local.endpoint());
     }
-    var process =
-        TestProcess.start(
-            TestProcess.stator("cluster", "start", "--port=0", "--routers=1", "--lab"));
+    var command = TestProcess.stator("cluster", "start", "--port=0", "--routers=1", "--lab");
+    command.environment().put("STATOR_CONSOLE_HOSTS", LISTED_HOST);
+    var process = TestProcess.start(command);
     try {
       var banner = process.awaitOutput("--endpoint-url (\\S+) ");
       return new ConsoleCluster(process, URI.create(banner.group(1)));

@@ -34,6 +34,9 @@ class OtherSitesTest {
       assertEquals(200, fetch(page, api, "call"));
       assertEquals(200, fetch(page, "/console/status.json", "get"));
 
+      page.navigate("http://" + ConsoleCluster.LISTED_HOST + ":" + port + "/health");
+      assertEquals(200, fetch(page, "/console/status.json", "get"));
+
       // The browser resolves this name to the router, as it does after DNS rebinding.
       page.navigate("http://rebound.test:" + port + "/health");
       assertEquals(0, fetch(page, api, "call"));
