@@ -52,7 +52,7 @@ public final class TriggerFindings {
           CONSUMERS.failure(
               subject,
               "Deliveries fail and are retried.",
-              "Run 'stator trigger list' for the error, and repair the destination before the stream's records expire."));
+              "Run 'stator trigger list' for the error, and repair the destination."));
     }
     return lagMillis > LAG_MAX.toMillis()
         ? List.of(
