@@ -4,6 +4,7 @@ import { useQuery } from '../api/useQuery';
 import { href } from '../app/router';
 import { ChangeDialog } from '../tables/change/ChangeDialog';
 import { DialogButton } from '../tables/change/DialogButton';
+import { useSeen } from '../tables/change/useSeen';
 import { Alert, Card, Checkbox, KeyValues, LinkButton, NumberField, QueryView } from '../ui';
 import { formatDateTime, plural } from '../ui/format';
 import { describePitr } from './api';
@@ -63,7 +64,12 @@ function recoveryDays(pitr: PitrDescription): number | undefined {
 function PitrDialog(props: { table: string; days: number | undefined; onClose: () => void }): JSX.Element {
   const [on, setOn] = useState(props.days !== undefined);
   const [days, setDays] = useState<number | undefined>(props.days ?? DAYS_MAX);
-  const losesHistory = props.days !== undefined && (!on || (days ?? DAYS_MAX) < props.days);
+  const seen = useSeen(
+    props.days,
+    async () => recoveryDays(await describePitr(props.table)),
+    (each) => ({ 'The recovery period': each === undefined ? undefined : plural(each, 'day') }),
+  );
+  const losesHistory = seen.value !== undefined && (!on || (days ?? DAYS_MAX) < seen.value);
   const request = {
     TableName: props.table,
     PointInTimeRecoverySpecification: {
@@ -76,7 +82,10 @@ function PitrDialog(props: { table: string; days: number | undefined; onClose: (
       title="Edit point-in-time recovery"
       danger={losesHistory}
       success={`Point-in-time recovery is ${on ? 'on' : 'off'}.`}
-      steps={() => [{ label: 'Save', service: 'dynamodb', operation: 'UpdateContinuousBackups', request }]}
+      steps={async () => {
+        await seen.verify();
+        return [{ label: 'Save', service: 'dynamodb', operation: 'UpdateContinuousBackups', request }];
+      }}
       onClose={props.onClose}
     >
       <Checkbox label="Point-in-time recovery" checked={on} onChange={setOn} />

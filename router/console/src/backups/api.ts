@@ -15,7 +15,7 @@ export function useBackups(table?: string): Query<BackupSummary[]> {
 }
 
 /** Describes a table's point-in-time recovery. */
-export async function describePitr(table: string, signal: AbortSignal): Promise<PitrDescription> {
+export async function describePitr(table: string, signal?: AbortSignal): Promise<PitrDescription> {
   type Reply = { ContinuousBackupsDescription: { PointInTimeRecoveryDescription: PitrDescription } };
   const reply = await dynamodb<Reply>('DescribeContinuousBackups', { TableName: table }, signal);
   return reply.ContinuousBackupsDescription.PointInTimeRecoveryDescription;

@@ -66,6 +66,12 @@ class TableTabsConsoleTest {
     console.button("Edit point-in-time recovery").click();
     console.field("Point-in-time recovery").check();
     console.field("Recovery period in days").fill("7");
+    var enable =
+        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}";
+    client.call("UpdateContinuousBackups", enable.formatted(ORDERS).replace('\'', '"')).ok();
+    console.button("Save").click();
+    assertThat(console.dialog()).containsText("is now 35 days");
+    assertThat(console.dialog()).containsText("can no longer be restored");
     submit("Save");
     assertThat(console.page().getByText("7 days")).isVisible();
     console.button("Create backup").click();
