@@ -52,11 +52,11 @@ public final class CopyConfirmer implements FeatureService {
 
   private void confirm(OpenReplica replica) {
     var state = replica.state();
-    if (state.copy().digestUnconfirmed() && disputes.agreesWithMajority(replica.partition())) {
-      state.copy().confirmDigest();
-    }
-    var verifyId = state.verifications().latestId();
     try {
+      if (state.copy().digestUnconfirmed() && disputes.agreesWithMajority(replica.partition())) {
+        state.copy().confirmDigest();
+      }
+      var verifyId = state.verifications().latestId();
       if (verifyId.isPresent() && allVotersAgree(replica, verifyId.getAsLong())) {
         state.verifications().confirm(verifyId.getAsLong(), state.copy());
       }

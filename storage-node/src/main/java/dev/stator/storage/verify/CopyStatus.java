@@ -1,5 +1,6 @@
 package dev.stator.storage.verify;
 
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.store.file.ReplicaFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.nio.file.Path;
  * is wrong in its source, so the two must not outvote a third replica. Thread-safe.
  *
  * <p>The marker file is created before a snapshot is installed, and deleted when the rows are
- * confirmed. The running digest is confirmed much sooner, and again after each restart.
+ * confirmed. The running digest is confirmed much sooner, which makes the marker non-empty.
  */
 public final class CopyStatus {
   private final Path marker;
@@ -24,7 +25,7 @@ public final class CopyStatus {
   /** Reads the marker, for a store that was just opened. */
   public synchronized void reset() {
     rowsUnconfirmed = Files.exists(marker);
-    digestUnconfirmed = rowsUnconfirmed;
+    digestUnconfirmed = rowsUnconfirmed && marker.toFile().length() == 0;
   }
 
   public boolean rowsUnconfirmed() {
@@ -35,7 +36,10 @@ public final class CopyStatus {
     return digestUnconfirmed;
   }
 
-  public synchronized void confirmDigest() {
+  public synchronized void confirmDigest() throws IOException {
+    if (digestUnconfirmed) {
+      DurableFile.replace(marker, new byte[] {1});
+    }
     digestUnconfirmed = false;
   }
 

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Drains a node by submitting a move for each of its replicas, a few at a time, to the target that
- * placement currently prefers. A failed move is submitted again.
+ * placement currently prefers. A failed move is submitted again, unless the replicas differ without
+ * a majority.
  */
 final class DrainSteps {
   /** More concurrent copies to one node would slow down its foreground traffic. */
@@ -36,8 +38,10 @@ final class DrainSteps {
 
   private final NodeReports reports;
   private final StalledJobs stalls;
+  private final SourceComparisons comparisons;
 
-  DrainSteps(NodeReports reports, StalledJobs stalls) {
+  DrainSteps(NodeReports reports, StalledJobs stalls, SourceComparisons comparisons) {
+    this.comparisons = comparisons;
     this.reports = reports;
     this.stalls = stalls;
   }
@@ -98,6 +102,42 @@ final class DrainSteps {
     if (held.isEmpty()) {
       return JobUpdates.done(context, job);
     }
+    var ties = ties(metadata, job);
+    if (held.stream().allMatch(each -> ties.containsKey(each.partitionId()))) {
+      return JobUpdates.failed(
+          context, job, Objects.requireNonNull(ties.get(held.getFirst().partitionId())));
+    }
+    var movable = waiting.stream().filter(each -> !ties.containsKey(each.partitionId())).toList();
+    return !movable.isEmpty() && move(context, metadata, job, drain, held, movable, room);
+  }
+
+  /** Returns why this drain's moves have failed for good, by partition. */
+  private Map<Long, String> ties(Metadata metadata, JobRecord drain) {
+    var ties = new HashMap<Long, String>();
+    for (var job : metadata.jobs().values()) {
+      if (job.spec() instanceof JobSpec.Move move
+          && !job.runs()
+          && comparisons.isTied(job)
+          && job.origin().equals(origin(drain))) {
+        ties.put(move.partitionId(), job.why());
+      }
+    }
+    return ties;
+  }
+
+  private static String origin(JobRecord drain) {
+    return "job " + drain.jobId();
+  }
+
+  private boolean move(
+      ReconcileContext context,
+      Metadata metadata,
+      JobRecord job,
+      Drain drain,
+      List<PartitionRecord> held,
+      List<PartitionRecord> waiting,
+      int room)
+      throws InterruptedException {
     var moves = new ArrayList<JobSpec.Move>();
     var risky = new ArrayList<JobSpec.Move>();
     for (var partition : waiting) {
@@ -147,7 +187,7 @@ final class DrainSteps {
     boolean submitted = false;
     for (var move : moves) {
       if (copiesByTarget.merge(move.to(), 1, Integer::sum) <= MOVES_PER_TARGET_MAX) {
-        context.propose(new SubmitJob(move, "job " + job.jobId(), job.reason()));
+        context.propose(new SubmitJob(move, origin(job), job.reason()));
         submitted = true;
       }
     }

@@ -29,11 +29,11 @@ public final class JobReconciler implements Reconciler {
     this.stalls = new StalledJobs(nanoTime);
     this.splits = new SplitSteps(reports, leaders, stalls);
     this.mergesBegun = new StalledJobs(nanoTime);
-    this.comparisons = new SourceComparisons(reports);
+    this.comparisons = new SourceComparisons(reports, nanoTime);
     this.merges = new MergeSteps(reports, leaders, stalls, mergesBegun, comparisons);
     this.moves = new MoveSteps(reports, leaders, stalls, comparisons, nanoTime);
     this.transfers = new TransferSteps(leaders, stalls);
-    this.drains = new DrainSteps(reports, stalls);
+    this.drains = new DrainSteps(reports, stalls, comparisons);
   }
 
   @Override

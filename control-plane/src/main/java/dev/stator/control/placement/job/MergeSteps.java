@@ -67,8 +67,8 @@ final class MergeSteps {
       return JobUpdates.failed(context, job, "The partitions are no longer adjacent.");
     }
     var compared = comparisons.compare(context, image, job, right, /* leaving= */ "");
-    if (compared instanceof OrderResult.Working) {
-      return true;
+    if (compared instanceof OrderResult.Working || compared instanceof OrderResult.Refused) {
+      return compared instanceof OrderResult.Working;
     }
     // An earlier leader may have begun the merge, so a difference cancels it through the log.
     boolean differs = compared instanceof OrderResult.Impossible;

@@ -131,7 +131,7 @@ final class MoveSteps {
     if (!switched && hasStopped(context, image, move)) {
       return removeStopped(context, image, job, move, partition, voters);
     }
-    if (!switched && voters.contains(move.to()) && isDown(context, image, move.to())) {
+    if (!switched && voters.contains(move.to()) && isDown(reports, context, image, move.to())) {
       return removeVoter(context, image, job, partition, voters, move.to());
     }
     if (!leader.replica().voters().contains(move.to())) {
@@ -144,7 +144,8 @@ final class MoveSteps {
   }
 
   /** Asks the node too, because a new control plane leader has no heartbeats yet. */
-  private boolean isDown(ReconcileContext context, ClusterImage image, String nodeId) {
+  static boolean isDown(
+      NodeReports reports, ReconcileContext context, ClusterImage image, String nodeId) {
     if (reports.alive(nodeId)) {
       return false;
     }
@@ -156,7 +157,8 @@ final class MoveSteps {
   /** Without one, a configuration never commits, and the partition becomes unavailable. */
   private boolean hasRunningMajority(
       ReconcileContext context, ClusterImage image, List<String> voters) {
-    long running = voters.stream().filter(nodeId -> !isDown(context, image, nodeId)).count();
+    long running =
+        voters.stream().filter(nodeId -> !isDown(reports, context, image, nodeId)).count();
     return 2 * running > voters.size();
   }
 
@@ -214,13 +216,13 @@ final class MoveSteps {
         return awaitVectorIndexes(context, job, verifying);
       }
       // A rebuild deletes no running replica, and must not wait.
-      if (reports.alive(move.from())) {
+      if (!isDown(reports, context, metadata.image(), move.from())) {
         var compared = comparisons.compare(context, metadata.image(), job, partition, move.from());
         if (compared instanceof OrderResult.Impossible(var difference)) {
           return JobUpdates.failed(context, job, difference);
         }
-        if (compared instanceof OrderResult.Working) {
-          return true;
+        if (!(compared instanceof OrderResult.Done)) {
+          return compared instanceof OrderResult.Working;
         }
       }
       JobUpdates.progress(context, job, "copies to " + move.to());
@@ -365,7 +367,7 @@ final class MoveSteps {
             .filter(nodeId ->
                 nodeId.equals(move.to())
                     || leader.replica().voters().contains(nodeId)
-                    || !isDown(context, image, nodeId))
+                    || !isDown(reports, context, image, nodeId))
             .toList();
     var changed = changeVoters(context, image, job, partition, wanted);
     if (!(changed instanceof OrderResult.Done)) {
@@ -453,7 +455,7 @@ final class MoveSteps {
       ReconcileContext context, ClusterImage image, String nodeId, PartitionRecord partition) {
     long partitionId = partition.partitionId();
     var replica = reports.replica(nodeId, partitionId);
-    return !isDown(context, image, nodeId)
+    return !isDown(reports, context, image, nodeId)
         && !reports.unfitToLead(nodeId)
         && !reports.lacks(nodeId, partitionId)
         && (replica == null || replica.alive());

@@ -73,6 +73,8 @@ public final class FakeNodes implements OrderClient {
   private final Set<String> left = new HashSet<>();
   private final Map<String, Long> changedDigests = new HashMap<>();
   private final Set<String> copies = new HashSet<>();
+  private final Map<String, Integer> latePolls = new HashMap<>();
+  private int refusedVerifications;
   private Runnable onVerify = () -> {};
   private int answersLate;
   private @Nullable OrderResult answerToChange;
@@ -154,6 +156,15 @@ public final class FakeNodes implements OrderClient {
   /** Makes a replica report that it is an unconfirmed copy. */
   public synchronized void markCopy(String nodeId, long partitionId) {
     copies.add(nodeId + "/" + partitionId);
+  }
+
+  /** Makes a node's pass over its rows take this many more polls. */
+  public synchronized void delayDigest(String nodeId, int polls) {
+    latePolls.put(nodeId, polls);
+  }
+
+  public synchronized void refuseVerifications(int count) {
+    refusedVerifications = count;
   }
 
   public synchronized void onVerify(Runnable action) {
@@ -299,12 +310,18 @@ public final class FakeNodes implements OrderClient {
   @Override
   public synchronized Verification verify(NodeRecord node, long partitionId, long verifyId) {
     onVerify.run();
+    if (refusedVerifications-- > 0) {
+      return new Verification(new OrderResult.Refused("an election"), 0);
+    }
     return new Verification(atLeader(node, partitionId, group -> new OrderResult.Done()), 1);
   }
 
   @Override
   public synchronized @Nullable ReplicaDigest digest(
       NodeRecord node, long partitionId, long verifyId) {
+    if (latePolls.merge(node.nodeId(), -1, Integer::sum) >= 0) {
+      return ReplicaDigest.pending(true, 0);
+    }
     if (!up(node.nodeId())) {
       return null;
     }

@@ -27,7 +27,11 @@ class DrainStepsTest extends ControlPlaneFixture {
     var drain = new JobSpec.Drain("n1");
     long jobId = submit(drain);
 
-    var steps = new DrainSteps(control.reports(), new StalledJobs(control::nanoTime));
+    var steps =
+        new DrainSteps(
+            control.reports(),
+            new StalledJobs(control::nanoTime),
+            new SourceComparisons(control.reports(), control::nanoTime));
     for (int i = 0; i < 20; i++) {
       var work = steps.due(control.metadata(), job(jobId), drain);
       if (work != null) {

@@ -444,8 +444,24 @@ class JobsTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aDrainKeepsTheOnlyReplicaThatDiffersFromAnotherAndItsCopy() throws InterruptedException {
+    cluster(4);
+    nodes.changeRows("n1", 1, 77);
+    nodes.changeRows("n2", 1, 77);
+    nodes.markCopy("n2", 1);
+    nodes.delayDigest("n3", 3);
+    var drain = submit(new JobSpec.Drain("n3"));
+    control.settle();
+    assertEquals(State.FAILED, job(drain).state());
+    assertTrue(job(drain).why().contains("No majority agrees"), job(drain).why());
+    assertWell(1, Set.of("n1", "n2", "n3"), "it has not moved");
+    assertWell(2, Set.of("n1", "n2", "n4"), "it has moved");
+  }
+
+  @Test
   void aMergeCopiesNoReplicaWhoseRowsDiffer() throws InterruptedException {
     cluster(3);
+    nodes.refuseVerifications(1);
     nodes.changeRows(String.valueOf(group(2).leader), 2, 77);
     var merge = submit(new JobSpec.Merge(1, 2));
     control.settle();

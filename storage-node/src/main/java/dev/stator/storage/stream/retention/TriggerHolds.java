@@ -1,6 +1,7 @@
 package dev.stator.storage.stream.retention;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.EndedStream;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
@@ -26,13 +27,18 @@ final class TriggerHolds {
     this.byTableId = byTableId;
   }
 
-  /** Ignores the triggers of disabled streams and deleted tables, which expire as a whole. */
+  /** A disabled stream or that of a deleted table is held until it leaves the cluster map. */
   static TriggerHolds of(List<TriggerRecord> triggers, ClusterImage map) {
     var byTableId = new HashMap<Integer, List<TriggerRecord>>();
     for (var trigger : triggers) {
-      var table = map.tables().get(trigger.spec().tableKey());
+      var spec = trigger.spec();
+      var ended =
+          map.endedStreams()
+              .get(
+                  EndedStream.key(spec.account(), spec.region(), spec.table(), spec.streamLabel()));
+      var table = ended != null ? ended.table() : map.tables().get(spec.tableKey());
       var stream = table == null ? null : table.schema().stream();
-      if (table != null && stream != null && stream.label().equals(trigger.spec().streamLabel())) {
+      if (table != null && stream != null && stream.label().equals(spec.streamLabel())) {
         byTableId.computeIfAbsent(table.schema().tableId(), _ -> new ArrayList<>()).add(trigger);
       }
     }

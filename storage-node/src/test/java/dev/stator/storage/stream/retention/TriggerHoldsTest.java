@@ -5,23 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.EndedStream;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
+import dev.stator.model.table.StreamView;
 import dev.stator.model.trigger.ShardCheckpoint;
 import dev.stator.model.trigger.TriggerOptions;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.model.trigger.TriggerSpec;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.replication.DiskNotice;
+import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.stream.StoredShard;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class TriggerHoldsTest {
-  private static final int TABLE_ID = 7;
+  private static final int TABLE_ID = Commands.TABLE.tableId();
   private static final KeyRange LOWER = new KeyRange(Bytes.EMPTY, Bytes.ofHex("80"));
   private static final KeyRange UPPER = new KeyRange(Bytes.ofHex("80"), null);
   private static final StoredShard ROOT = shard(1, null);
@@ -60,6 +66,34 @@ class TriggerHoldsTest {
         TriggerHolds.needsSpace(List.of(new DiskNotice(DiskNotice.Level.LOW, Set.of())), TABLE_ID));
   }
 
+  @Test
+  void anEndedStreamIsHeldUntilItLeavesTheMap() {
+    var schema = Commands.streamed(StreamView.KEYS_ONLY, 1, "label");
+    var table =
+        new TableRecord(
+            "account",
+            "region",
+            schema,
+            TableRecord.Status.DELETING,
+            0,
+            "uuid",
+            "",
+            1,
+            "",
+            1,
+            List.of());
+    var ended = new EndedStream(table, 0);
+    var map =
+        new ClusterImage(
+            "cluster", 1, Map.of(), new TreeMap<>(), Map.of(), Map.of(ended.key(), ended), 1);
+    var triggers = List.of(at(ROOT, 5));
+    assertEquals(
+        SequenceNumber.of(5), TriggerHolds.of(triggers, map).firstNeeded(ROOT, LOWER, Map.of()));
+    assertEquals(
+        SequenceNumber.LAST,
+        TriggerHolds.of(triggers, ClusterImage.EMPTY).firstNeeded(ROOT, LOWER, Map.of()));
+  }
+
   private static SequenceNumber needed(
       StoredShard shard, KeyRange range, TriggerRecord... triggers) {
     return new TriggerHolds(Map.of(TABLE_ID, List.of(triggers)))
@@ -85,7 +119,10 @@ class TriggerHoldsTest {
   private static TriggerRecord trigger(String label) {
     var target = new TriggerTarget.Http("http://127.0.0.1/");
     return TriggerRecord.of(
-        1, new TriggerSpec("account", "region", "Songs", label, target, TriggerOptions.DEFAULT), 0);
+        1,
+        new TriggerSpec(
+            "account", "region", Commands.TABLE.name(), label, target, TriggerOptions.DEFAULT),
+        0);
   }
 
   private static TriggerRecord at(StoredShard shard, long index) {

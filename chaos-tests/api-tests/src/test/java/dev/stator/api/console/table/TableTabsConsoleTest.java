@@ -67,8 +67,9 @@ class TableTabsConsoleTest {
     console.field("Point-in-time recovery").check();
     console.field("Recovery period in days").fill("7");
     var enable =
-        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}";
-    client.call("UpdateContinuousBackups", enable.formatted(ORDERS).replace('\'', '"')).ok();
+        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}"
+            .formatted(ORDERS);
+    client.call("UpdateContinuousBackups", enable.replace('\'', '"')).ok();
     console.button("Save").click();
     assertThat(console.dialog()).containsText("is now 35 days");
     assertThat(console.dialog()).containsText("can no longer be restored");

@@ -41,6 +41,11 @@ public final class RowComparison {
     this.pollers = MajorityCheck.start(orders, leader, nodes, partitionId, verifyId, nanoTime);
   }
 
+  /** Whether the Verify entry was committed. */
+  public boolean hasStarted() {
+    return !pollers.isEmpty();
+  }
+
   /** Queries the replicas. Returns whether each has finished or failed. */
   public boolean poll() {
     return !pollers.stream().map(DigestPoller::poll).toList().contains(false);
@@ -87,7 +92,7 @@ public final class RowComparison {
   }
 
   /** Asks the nodes, because a heartbeat may precede the copy. */
-  private Set<String> unconfirmedCopies() {
+  public Set<String> unconfirmedCopies() {
     var copies = new HashSet<String>();
     for (var node : nodes) {
       var replica = orders.replicaStatus(node, partitionId);
