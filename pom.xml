@@ -245,7 +245,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
+            <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:-UseBASE64Intrinsics -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
             <environmentVariables><STATOR_MEMORY>small</STATOR_MEMORY></environmentVariables>
             <!-- Commands that run in the JVM of a test would prefer these to the key of its server. -->
             <excludedEnvironmentVariables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_SESSION_TOKEN,AWS_PROFILE</excludedEnvironmentVariables>
