@@ -36,9 +36,13 @@ public final class DeletedTableAccess {
       return changes;
     }
     String tableKey = ClusterImage.tableKey(table.account(), table.region(), table.name());
+    boolean archived = hasArchive(image, tableKey, table.tableUuid());
+    if (!archived && !hasStream(image, table)) {
+      return changes;
+    }
     var definition = TableDefinitionCodec.current(table);
     var tagsByLabel = new TreeMap<>(definition.streamTags());
-    if (hasArchive(image, tableKey, table.tableUuid())) {
+    if (archived) {
       tagsByLabel.put("", definition.tags());
       String policy = image.properties().get(ResourcePolicyKeys.of(table, ""));
       if (policy != null) {
@@ -122,6 +126,12 @@ public final class DeletedTableAccess {
     return label.isEmpty()
         ? hasArchive(image, parts[0], parts[1])
         : image.endedStreams().containsKey(parts[0] + "/" + label);
+  }
+
+  private static boolean hasStream(ClusterImage image, TableRecord table) {
+    return table.schema().stream() != null
+        || image.endedStreams().values().stream()
+            .anyMatch(ended -> ended.table().tableUuid().equals(table.tableUuid()));
   }
 
   private static boolean hasArchive(ClusterImage image, String tableKey, String tableUuid) {
