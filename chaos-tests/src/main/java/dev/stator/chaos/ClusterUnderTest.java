@@ -255,7 +255,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /** Has a job done, from its submission to its end; returns what was made of it. */
   public JobSpec carryOut(JobSpec spec) {
-    var submitted = admin.submit(spec);
+    var submitted = admin.submit(spec, /* acceptZoneRisk= */ true);
     var ended = new AtomicReference<@Nullable JobRecord>();
     await(
         spec.text(),

@@ -78,7 +78,7 @@ final class Reshaper implements AutoCloseable {
       var spec = running().size() < JOBS_MAX ? draw(admin.image()) : null;
       if (spec != null) {
         kind = Reshaping.of(spec);
-        var job = admin.submit(spec);
+        var job = admin.submit(spec, /* acceptZoneRisk= */ true);
         runLog.say("job " + job.jobId() + ": " + job.spec().text());
         jobs.put(job.jobId(), job);
       }

@@ -55,7 +55,7 @@ final class TableReshaper {
       if (spec == null) {
         turn++;
       } else {
-        var job = admin.submit(spec);
+        var job = admin.submit(spec, /* acceptZoneRisk= */ true);
         runLog.say("job " + job.jobId() + ", for the table: " + job.spec().text());
         running = job;
       }
