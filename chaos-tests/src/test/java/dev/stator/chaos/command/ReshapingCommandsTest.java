@@ -12,6 +12,7 @@ import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.Keyspace;
 import dev.stator.testing.Await;
@@ -231,7 +232,8 @@ class ReshapingCommandsTest {
     }
     var columns = type("jobs");
     assertEquals(0, columns.exitCode());
-    assertEquals(11, columns.out().lines().count(), "a headline, and the last ten");
+    var rows = columns.out().lines().filter(line -> !line.contains(JobRecord.ZONE_RISK_ACCEPTED));
+    assertEquals(11, rows.count(), "a headline, and the last ten");
     assertTrue(columns.out().contains(known.getLast().spec().text()), columns.out());
   }
 
