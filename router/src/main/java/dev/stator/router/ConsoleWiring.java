@@ -1,5 +1,6 @@
 package dev.stator.router;
 
+import dev.stator.runtime.net.Hosts;
 import dev.stator.router.console.AllowedHosts;
 import dev.stator.router.console.ConsoleAccess;
 import dev.stator.router.console.ConsoleApi;
@@ -48,7 +49,7 @@ final class ConsoleWiring {
     }
     names.add(config.host());
     names.add(config.bind());
-    names.add(AllowedHosts.withoutPort(config.advertisedEndpoint()));
+    names.add(Hosts.withoutPort(config.advertisedEndpoint()));
     if (config.security().enabled()) {
       config
           .security()

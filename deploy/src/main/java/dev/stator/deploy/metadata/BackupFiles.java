@@ -1,5 +1,6 @@
 package dev.stator.deploy.metadata;
 
+import dev.stator.client.Terminals;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.PathArgument;
 import dev.stator.control.cluster.metadatabackup.MetadataBackup;
@@ -38,7 +39,7 @@ final class BackupFiles {
   /** Fails early for a destination that cannot receive a backup. */
   static void requireWritable(String file) {
     if (file.equals(STANDARD_STREAM)) {
-      if (isTerminal()) {
+      if (Terminals.isInteractive()) {
         throw CommandFailure.usage(
             "A terminal would alter the backup.",
             "Redirect the output to a file, and run 'kubectl exec' without -t.");
@@ -55,13 +56,6 @@ final class BackupFiles {
       throw CommandFailure.usage(
           directory + " is not a writable directory.", "Create it, or name another file.");
     }
-  }
-
-  /** Returns whether standard input and output are a terminal. */
-  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal.
-  static boolean isTerminal() {
-    var console = System.console();
-    return console != null && console.isTerminal();
   }
 
   /** Replaces a file atomically and durably. Only its owner can read it. */

@@ -1,5 +1,7 @@
 package dev.stator.deploy.metadata;
 
+import dev.stator.client.Terminals;
+import dev.stator.client.Confirmation;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.HostPort;
@@ -238,18 +240,13 @@ final class RestoreCommand implements Callable<Integer> {
     if (yes && (!risky || acceptDataLoss)) {
       return;
     }
-    if (yes || !BackupFiles.isTerminal() || BackupFiles.STANDARD_STREAM.equals(file)) {
+    if (yes || !Terminals.isInteractive() || BackupFiles.STANDARD_STREAM.equals(file)) {
       throw new CommandFailure(
           "The restore needs confirmation. Nothing was changed.",
           risky
               ? "Resolve the risks above, or repeat the command with --yes --accept-data-loss."
               : "Repeat the command with --yes.");
     }
-    String expected = risky ? "accept data loss" : "restore";
-    String answer =
-        Objects.requireNonNull(System.console()).readLine("Type '%s' to continue: ", expected);
-    if (answer == null || !answer.strip().equalsIgnoreCase(expected)) {
-      throw new CommandFailure("The restore was not confirmed.", "Nothing was changed.");
-    }
+    Confirmation.require("The restore", "--yes", "", risky ? "accept data loss" : "restore");
   }
 }

@@ -23,15 +23,10 @@ public final class AllowedHosts {
 
   /** Whether the value of a Host header is allowed. */
   public boolean allows(String authority) {
-    var host = canonical(withoutPort(authority));
+    var host = canonical(Hosts.withoutPort(authority));
     return Hosts.literal(host) != null
         || host.equals("localhost")
         || names.get().stream().anyMatch(name -> matches(canonical(name), host));
-  }
-
-  /** Returns the host of {@code HOST[:PORT]}. An IPv6 address keeps its brackets. */
-  public static String withoutPort(String authority) {
-    return Hosts.withoutPort(authority);
   }
 
   private static boolean matches(String name, String host) {

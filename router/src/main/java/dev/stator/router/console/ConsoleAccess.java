@@ -1,5 +1,6 @@
 package dev.stator.router.console;
 
+import dev.stator.runtime.net.Hosts;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.router.console.endpoint.ConsoleException;
@@ -92,7 +93,7 @@ public record ConsoleAccess(
   }
 
   private static String namespaceKey(ApiRequest request) {
-    String host = AllowedHosts.withoutPort(Objects.requireNonNullElse(request.header("host"), ""));
+    String host = Hosts.withoutPort(Objects.requireNonNullElse(request.header("host"), ""));
     return host.endsWith(NAMESPACE_DOMAIN)
         ? host.substring(0, host.length() - NAMESPACE_DOMAIN.length())
         : NamespaceAccounts.DEFAULT_KEY;

@@ -1,5 +1,6 @@
 package dev.stator.router.console;
 
+import dev.stator.runtime.net.Hosts;
 import dev.stator.router.security.auth.SignedRequest;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class SameOriginGuard {
     var host = request.headerValues("host").getFirst();
     if (!hosts.allows(host)) {
       return "The console is not served under the name '%s'. Add that name to the router's --console-hosts setting, or use the router's IP address."
-          .formatted(shortened(AllowedHosts.withoutPort(host)));
+          .formatted(shortened(Hosts.withoutPort(host)));
     }
     if (!request.method().equals("POST") || !"1".equals(request.header(ConsoleApi.HEADER))) {
       return "A call of the console must be a POST with the header X-Stator-Console: 1.";

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.stream;
 
+import dev.stator.client.Confirmation;
 import dev.stator.admin.StreamAdmin;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
@@ -106,21 +107,7 @@ final class TrimStreamCommand implements Callable<Integer> {
     return found.stream().map(each -> each.schema().tableId()).collect(Collectors.toSet());
   }
 
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal
   private void confirm(String records) {
-    if (accepted) {
-      return;
-    }
-    var console = System.console();
-    if (console == null || !console.isTerminal()) {
-      throw new CommandFailure(
-          "Deleting " + records + " needs confirmation, and nothing was changed.",
-          "Run the command in a terminal, or pass --accept-data-loss.");
-    }
-    String answer =
-        console.readLine("This deletes %s, also unread ones. Type 'trim' to continue: ", records);
-    if (answer == null || !answer.strip().equals("trim")) {
-      throw new CommandFailure("The deletion was not confirmed.", "Nothing was changed.");
-    }
+    if (!accepted) { Confirmation.require("Deleting " + records, "--accept-data-loss", "This deletes " + records + ", also unread ones.", "trim"); }
   }
 }

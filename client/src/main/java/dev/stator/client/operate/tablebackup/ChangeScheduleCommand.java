@@ -1,5 +1,6 @@
 package dev.stator.client.operate.tablebackup;
 
+import dev.stator.client.Confirmation;
 import dev.stator.admin.tablebackup.BackupAdmin;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
@@ -81,7 +82,6 @@ final class ChangeScheduleCommand implements Callable<Integer> {
             before.expiresDeletedTables() || (expireDeletedTables && !before.cluster()));
   }
 
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal
   private void confirm(ScheduleChange change) {
     var expiries = change.earlyExpiries();
     if (expiries.isEmpty()) {
@@ -91,18 +91,6 @@ final class ChangeScheduleCommand implements Callable<Integer> {
     System.err.println(
         "This change deletes " + backups + " earlier than the present settings would:");
     System.err.print(BackupText.earlyExpiries(expiries));
-    if (accepted) {
-      return;
-    }
-    var console = System.console();
-    if (console == null || !console.isTerminal()) {
-      throw new CommandFailure(
-          "Deleting " + backups + " needs confirmation, and nothing was changed.",
-          "Run the command in a terminal, or pass --accept-data-loss.");
-    }
-    String answer = console.readLine("Type 'delete' to continue: ");
-    if (answer == null || !answer.strip().equals("delete")) {
-      throw new CommandFailure("The change was not confirmed.", "Nothing was changed.");
-    }
+    if (!accepted) { Confirmation.require("Deleting " + backups, "--accept-data-loss", "", "delete"); }
   }
 }

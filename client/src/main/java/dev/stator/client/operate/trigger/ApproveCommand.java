@@ -1,5 +1,6 @@
 package dev.stator.client.operate.trigger;
 
+import dev.stator.client.Confirmation;
 import dev.stator.admin.AdminClient;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
@@ -87,19 +88,6 @@ final class ApproveCommand implements Callable<Integer> {
   }
 
   private void confirm() {
-    if (yes) {
-      return;
-    }
-    if (!Terminals.isInteractive()) {
-      throw new CommandFailure(
-          "The approval needs confirmation, and nothing was changed.",
-          "Run the command in a terminal, or pass --yes.");
-    }
-    String answer =
-        IO.readln(
-            "Anyone can add a trigger to an open cluster. Type 'approve' if this one is yours: ");
-    if (answer == null || !answer.strip().equals("approve")) {
-      throw new CommandFailure("The approval was not confirmed.", "Nothing was changed.");
-    }
+    if (!yes) { Confirmation.require("The approval", "--yes", "Anyone can add a trigger to an open cluster. Continue only if this one is yours.", "approve"); }
   }
 }

@@ -1,5 +1,7 @@
 package dev.stator.client.operate.admin.membership;
 
+import dev.stator.client.Confirmation;
+import dev.stator.client.Terminals;
 import dev.stator.admin.AdminException;
 import dev.stator.client.CommandFailure;
 import picocli.CommandLine.Option;
@@ -18,19 +20,12 @@ public final class ZoneRiskOption {
   }
 
   /** Requests the change. If it needs confirmation, asks in a terminal and requests it again. */
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal
   public <T> T confirm(Change<T> change) throws InterruptedException {
     try {
       return change.request(accepted);
     } catch (AdminException e) {
-      var console = System.console();
-      if (!e.isZoneRisk() || console == null || !console.isTerminal()) {
-        throw e;
-      }
-      String answer = console.readLine("%s%nType 'accept' to continue anyway: ", e.problem());
-      if (answer == null || !answer.strip().equals("accept")) {
-        throw new CommandFailure("The change was not confirmed.", "Nothing was changed.");
-      }
+      if (!e.isZoneRisk() || !Terminals.isInteractive()) { throw e; }
+Confirmation.require("The change", "--accept-zone-risk", e.problem(), "accept");
       return change.request(/* acceptZoneRisk= */ true);
     }
   }

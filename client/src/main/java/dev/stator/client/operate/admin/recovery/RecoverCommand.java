@@ -1,5 +1,6 @@
 package dev.stator.client.operate.admin.recovery;
 
+import dev.stator.client.Confirmation;
 import dev.stator.admin.recovery.AffectedTransactions;
 import dev.stator.admin.recovery.RecoveryAdmin;
 import dev.stator.admin.recovery.RecoveryJson;
@@ -244,21 +245,8 @@ public final class RecoverCommand implements Callable<Integer> {
     awaitCopyBacks(recoveries);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal
   private void confirm() {
-    if (accepted) {
-      return;
-    }
-    var console = System.console();
-    if (console == null || !console.isTerminal()) {
-      throw new CommandFailure(
-          "The recovery needs confirmation, and nothing was changed.",
-          "Run the command in a terminal, or pass --accept-data-loss.");
-    }
-    String answer = console.readLine("Type '%s' to continue: ", CONFIRMATION);
-    if (answer == null || !answer.strip().equals(CONFIRMATION)) {
-      throw new CommandFailure("The recovery was not confirmed.", "Nothing was changed.");
-    }
+    if (!accepted) { Confirmation.require("The recovery", "--accept-data-loss", "", CONFIRMATION); }
   }
 
   private void say(String line) {
