@@ -166,12 +166,14 @@ public final class MetadataArchiver implements ControlService {
 
     /**
      * Returns whether the period is complete. An old period ends only here, when it needs no
-     * further write, because no change is observed until the last write has succeeded.
+     * further write, because no change is observed until the last write has succeeded. That write
+     * must be recent, or its head would not cover the time until the next period.
      */
     private synchronized boolean stored(Batch batch) {
       waiting.subList(0, batch.entries().size()).clear();
       writes += batch.entries().isEmpty() ? 0 : 1;
-      boolean old = waiting.isEmpty() && batch.closedMillis() - startMillis > PERIOD_MAX.toMillis();
+      boolean old = waiting.isEmpty() && batch.closedMillis() - startMillis > PERIOD_MAX.toMillis()
+ && services.clock().millis() - batch.closedMillis() < MetadataHistory.HEAD_INTERVAL.toMillis();
       ended |= old;
       return old || batch.last();
     }

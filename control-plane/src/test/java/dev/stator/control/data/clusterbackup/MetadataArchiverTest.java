@@ -1,5 +1,13 @@
 package dev.stator.control.data.clusterbackup;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.function.Executable;
+import java.util.concurrent.ExecutorService;
+import dev.stator.archive.store.ObjectStore;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.archive.file.ArchiveKeys;
@@ -30,64 +38,93 @@ import org.pcollections.OrderedPMap;
 
 class MetadataArchiverTest {
   private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
+  private final MetadataArchiver archiver = new MetadataArchiver(Security.NONE);
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private volatile Executable beforeWrite = () -> {};
+  private DataServices services;
+  private MetadataHistory history;
 
-  @Test
-  void metadataThatDoesNotChangeGetsANewHeadEachDay(@TempDir Path directory) throws Exception {
-    var services = services(directory);
-    var history = new MetadataHistory(services.stores().archive(), "cluster");
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var running =
-          threads.submit(() -> {
-            new MetadataArchiver(Security.NONE).run(services);
-            return true;
-          });
-      try {
-        Await.until("a period is stored", () -> history.before(Long.MAX_VALUE) != null);
-        String first = history.before(Long.MAX_VALUE).pages().prefix();
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    services = services(directory);
+    history = new MetadataHistory(services.stores().archive(), "cluster");
+    services.stores().wrapArchive(this::observed);
+    var _ =
+        threads.submit(() -> {
+          archiver.run(services);
+          return true;
+        });
+    Await.until("a period is stored", () -> history.before(Long.MAX_VALUE) != null);
+  }
 
-        long later = now.addAndGet(Duration.ofHours(25).toMillis());
-
-        Await.until(
-            "another period is stored",
-            () -> !history.before(Long.MAX_VALUE).pages().prefix().equals(first));
-        assertTrue(history.before(later + 1).covers(later + 1));
-      } finally {
-        running.cancel(true);
-      }
-    }
+  @AfterEach
+  void stop() {
+    threads.shutdownNow();
+    threads.close();
   }
 
   @Test
-  void anOutageOfTheStoreAtTheEndOfADayLeavesNoGap(@TempDir Path directory) throws Exception {
-    var root = Files.createDirectory(directory.resolve("store"));
-    var services = services(root);
-    var history = new MetadataHistory(services.stores().archive(), "cluster");
-    var archiver = new MetadataArchiver(Security.NONE);
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var running =
-          threads.submit(() -> {
-            archiver.run(services);
-            return true;
-          });
-      try {
-        Await.until("a period is stored", () -> history.before(Long.MAX_VALUE) != null);
-        var away = Files.move(root, directory.resolve("away"));
-        Files.createFile(root);
-        now.addAndGet(Duration.ofHours(25).toMillis());
-        Await.until("the outage is noticed", () -> !archiver.findings(services).isEmpty());
-        long duringOutage = now.addAndGet(Duration.ofMinutes(10).toMillis());
-        now.addAndGet(Duration.ofMinutes(10).toMillis());
+  void metadataThatDoesNotChangeGetsANewHeadEachDay() throws Exception {
+    String first = history.before(Long.MAX_VALUE).pages().prefix();
 
-        Files.delete(root);
-        Files.move(away, root);
+    long later = advance(Duration.ofHours(25));
 
-        Await.until(
-            "the history covers the outage",
-            () -> history.before(duringOutage).covers(duringOutage));
-      } finally {
-        running.cancel(true);
-      }
-    }
+    Await.until(
+        "another period is stored",
+        () -> !history.before(Long.MAX_VALUE).pages().prefix().equals(first));
+    assertTrue(history.before(later + 1).covers(later + 1));
+  }
+
+  @Test
+  void anOutageOfTheStoreAtTheEndOfADayLeavesNoGap() {
+    beforeWrite =
+        () -> {
+          throw new IOException("the store is down");
+        };
+    advance(Duration.ofHours(25));
+    Await.until("the outage is noticed", () -> !archiver.findings(services).isEmpty());
+    long duringOutage = advance(Duration.ofMinutes(10));
+    advance(Duration.ofMinutes(10));
+
+    beforeWrite = () -> {};
+
+    Await.until(
+        "the history covers the outage", () -> history.before(duringOutage).covers(duringOutage));
+  }
+
+  @Test
+  void aSlowWriteAtTheEndOfADayLeavesNoGap() {
+    beforeWrite =
+        () -> {
+          beforeWrite = () -> {};
+          advance(Duration.ofMinutes(20));
+        };
+
+    long duringWrite = advance(Duration.ofHours(25)) + Duration.ofMinutes(10).toMillis();
+
+    Await.until(
+        "the history covers the write", () -> history.before(duringWrite).covers(duringWrite));
+  }
+
+  private long advance(Duration duration) {
+    return now.addAndGet(duration.toMillis());
+  }
+
+  private ObjectStore observed(ObjectStore store) {
+    return (ObjectStore)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {ObjectStore.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("put")) {
+                beforeWrite.execute();
+              }
+              try {
+                return method.invoke(store, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
   private DataServices services(Path directory) {
