@@ -102,7 +102,7 @@ public record Options(
         --jvm small|large          large: storage nodes and routers use the collector and the optimizing compiler
                                    of a large server (default: small; netns driver only)
         --planted-bug NAME         enable a bug that the checkers must find: %s
-        --reads lease|quorum       how the cluster serves strongly consistent reads (default: lease)
+        --reads lease|quorum       how the cluster serves strongly consistent reads (default: quorum)
         --servers                  run each storage node as a 'stator server', three of them with a control-plane
                                    member, and no other process (netns driver only)
         --proxy haproxy|nginx      send the clients' requests through this load balancer, with its file from
@@ -189,7 +189,7 @@ public record Options(
     int controlPlanes = 0;
     int storageNodes = 0;
     int splitNewTables = 1;
-    boolean quorumReads = false;
+    boolean quorumReads = true;
     boolean balancer = false;
     boolean secure = false;
     boolean restores = false;

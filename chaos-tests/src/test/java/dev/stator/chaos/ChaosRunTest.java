@@ -153,7 +153,7 @@ class ChaosRunTest {
   @Soak
   @Test
   void backupsAndRestoresAgreeWithTheHistory() {
-    run(FEATURE_SECONDS, "--restores --secure --control-planes 3 --reads quorum");
+    run(FEATURE_SECONDS, "--restores --secure --control-planes 3 --reads lease");
   }
 
   @Soak

@@ -239,7 +239,7 @@ final class MemberLog {
         config.bind(),
         folder.raftPort(),
         config.electionTimeout(),
-        false,
+        /* quorumReads= */ true,
         config.durable(),
         LogLimits.withOwnAccount().withReplayEntries(REPLAY_ENTRIES),
         config.security(),

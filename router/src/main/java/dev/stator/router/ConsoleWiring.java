@@ -1,11 +1,11 @@
 package dev.stator.router;
 
-import dev.stator.runtime.net.Hosts;
 import dev.stator.router.console.AllowedHosts;
 import dev.stator.router.console.ConsoleAccess;
 import dev.stator.router.console.ConsoleApi;
 import dev.stator.router.console.endpoint.ConsoleServices;
 import dev.stator.router.console.session.ConsoleSessions;
+import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.pki.HostNames;
 import java.util.ArrayList;
 import java.util.List;

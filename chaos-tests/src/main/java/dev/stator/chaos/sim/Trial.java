@@ -135,7 +135,7 @@ public final class Trial {
 
   /** Seeds with jobs have fewer faults, because a job needs a leader that serves for a while. */
   private static SimulationOptions options(long seed, boolean withJobs) {
-    boolean quorumReads = seed % 4 == 3;
+    boolean quorumReads = seed % 4 != 3;
     int elections = ELECTION_RATES.get(Math.floorMod(seed, ELECTION_RATES.size()));
     return withJobs
         ? new SimulationOptions(

@@ -88,7 +88,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         List.of(controlPlaneAddress),
         "",
         ELECTION_TIMEOUT,
-        false,
+        /* quorumReads= */ true,
         /* consistentLimitedReads= */ true,
         config.durable(),
         config.nodes().expiryInterval(),

@@ -1,8 +1,8 @@
 package dev.stator.deploy.metadata;
 
-import dev.stator.client.Terminals;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.PathArgument;
+import dev.stator.client.Terminals;
 import dev.stator.control.cluster.metadatabackup.MetadataBackup;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.stator.deploy.metadata;
 
-import dev.stator.client.Terminals;
-import dev.stator.client.Confirmation;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.Confirmation;
 import dev.stator.client.Guarded;
 import dev.stator.client.HostPort;
+import dev.stator.client.Terminals;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.control.cluster.metadatabackup.ClusterSurvey;
 import dev.stator.control.cluster.metadatabackup.MetadataBackup;
@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;

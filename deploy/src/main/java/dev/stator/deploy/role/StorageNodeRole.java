@@ -59,8 +59,8 @@ final class StorageNodeRole implements Role {
               "reads",
               "lease|quorum",
               Values.oneOf("lease", "quorum"),
-              "Strongly consistent reads use the leader's lease, or ask a quorum.")
-          .withDefault("lease")
+              "Strongly consistent reads ask a quorum, or use the leader's lease, which needs reliable clocks.")
+          .withDefault("quorum")
           .inheritedByChildren();
   private static final Setting<Long> MIN_FREE_DISK =
       Setting.of(

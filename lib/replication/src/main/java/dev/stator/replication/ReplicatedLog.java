@@ -60,14 +60,23 @@ public interface ReplicatedLog<R> {
   CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command);
 
   /**
-   * Runs {@code read} and returns a value that the lease proves current. It may run more than once,
-   * on any thread, and must use a single snapshot of the store.
+   * Runs {@code read} and returns a value that was current at some moment during the call. It may
+   * run more than once, on any thread, and must use a single snapshot of the store.
    */
   <T> CompletableFuture<Reading<T>> read(Supplier<T> read);
 
   /** Like {@link #read(Supplier)}, but {@code read} runs only on the calling thread. */
   default <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
     return read(read);
+  }
+
+  /**
+   * Returns this replica's current term, with which it confirms the reads of {@code leader} in that
+   * term. Returns 0 if it may have voted in a later term, or does not accept that node. Does not
+   * block.
+   */
+  default long voterTerm(String leader) {
+    return 0;
   }
 
   GroupStatus status();

@@ -38,11 +38,11 @@ public interface ReplicatedState<R> extends AutoCloseable {
   }
 
   /**
-   * Whether this leader may renew its lease without an entry. It must be false while {@link #stamp}
-   * refuses, and while a release before version 5 can join the group. Any thread; must not block.
+   * Whether this leader may confirm reads without an entry. It must be false while {@link #stamp}
+   * refuses. Any thread; must not block.
    */
-  default boolean mayExtendLease() {
-    return false;
+  default boolean mayConfirmReads() {
+    return true;
   }
 
   /** Returns the state of this replica's disk, for its leader. Any thread; must not block. */

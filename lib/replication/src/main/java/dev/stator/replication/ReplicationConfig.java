@@ -74,7 +74,7 @@ public record ReplicationConfig(
         () -> "");
   }
 
-  /** Returns the default configuration, with fsync and leases. */
+  /** Returns the default configuration, with fsync and quorum reads. */
   public static ReplicationConfig of(Path dir, String nodeId, String host, int raftPort) {
     return new ReplicationConfig(
         dir,
@@ -82,7 +82,7 @@ public record ReplicationConfig(
         host,
         raftPort,
         DEFAULT_ELECTION_TIMEOUT,
-        false,
+        /* quorumReads= */ true,
         true,
         LogLimits.withOwnAccount(),
         Security.NONE);

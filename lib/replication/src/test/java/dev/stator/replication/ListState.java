@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +19,6 @@ public final class ListState implements ReplicatedState<String> {
 
   /** Set to false before a stop, to lose what a crash would lose. */
   volatile boolean flushes = true;
-
-  /** Stands for the cluster version. */
-  public volatile BooleanSupplier extensionsAllowed = () -> true;
 
   /** What a state has made durable. */
   public static final class Disk {
@@ -145,11 +141,6 @@ public final class ListState implements ReplicatedState<String> {
       throw new IllegalStateException("skip " + at + " after " + position);
     }
     position = at;
-  }
-
-  @Override
-  public boolean mayExtendLease() {
-    return extensionsAllowed.getAsBoolean();
   }
 
   @Override

@@ -32,7 +32,10 @@ public final class CallBatchCodec {
               message.getCall(),
               StorageCallCodec.fromMessage(message),
               message.getTimeoutMillis(),
-              message.getUrgent()));
+              message.getUrgent(),
+              message.getVoterTerm() == 0
+                  ? null
+                  : new VoterTerm(message.getVoter(), message.getVoterTerm())));
     }
     return calls;
   }

@@ -25,6 +25,10 @@ public final class StorageCallCodec {
             .setPartitionId(numbered.call().partitionId())
             .setTimeoutMillis(numbered.timeoutMillis())
             .setUrgent(numbered.urgent());
+    var voter = numbered.voterTerm();
+    if (voter != null) {
+      message.setVoter(voter.nodeId()).setVoterTerm(voter.term());
+    }
     setBody(message, numbered.call());
     return message.build();
   }

@@ -1,6 +1,5 @@
 package dev.stator.router.console;
 
-import dev.stator.runtime.net.Hosts;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.router.console.endpoint.ConsoleException;
@@ -14,6 +13,7 @@ import dev.stator.router.security.auth.AuthenticationException.Reason;
 import dev.stator.router.security.auth.Namespaces;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.auth.RequestAudit;
+import dev.stator.runtime.net.Hosts;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

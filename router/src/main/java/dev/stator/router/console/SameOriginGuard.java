@@ -1,7 +1,7 @@
 package dev.stator.router.console;
 
-import dev.stator.runtime.net.Hosts;
 import dev.stator.router.security.auth.SignedRequest;
+import dev.stator.runtime.net.Hosts;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -91,7 +91,7 @@ public record StorageNodeConfig(
         controlPlane,
         "",
         Duration.ofSeconds(1),
-        false,
+        /* quorumReads= */ true,
         false,
         true,
         EXPIRY_INTERVAL,

@@ -473,6 +473,12 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   }
 
   @Override
+  public long voterTerm(long partitionId, String leader) {
+    var node = serving;
+    return node == null ? 0 : node.replicas().voterTerm(partitionId, leader);
+  }
+
+  @Override
   public @Nullable ReplicaVersion followerVersion(long partitionId) {
     var node = serving;
     return node == null ? null : node.replicas().followerVersion(partitionId);

@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
  * failure is reported and thrown, never skipped.
  */
 public final class PartitionStateMachine implements ReplicatedState<Outcome> {
-  private static final int LEASE_EXTENSIONS_SINCE_VERSION = 5;
 
   /** The store of a new child, which is being created, and the features of its parent. */
   private record Bootstrap(Future<PartitionStore> store, FeatureSet parent) {}
@@ -207,8 +206,8 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
-  public boolean mayExtendLease() {
-    return semanticsVersion >= LEASE_EXTENSIONS_SINCE_VERSION && !digests.isDisputed();
+  public boolean mayConfirmReads() {
+    return !digests.isDisputed();
   }
 
   private long skewedWallMillis(long entryMillis) {

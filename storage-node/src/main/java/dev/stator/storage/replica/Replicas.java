@@ -156,6 +156,12 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   }
 
   @Override
+  public long voterTerm(long partitionId, String leader) {
+    var replica = open.get(partitionId);
+    return replica == null ? 0 : replica.partition().log().voterTerm(leader);
+  }
+
+  @Override
   public @Nullable ReplicaVersion followerVersion(long partitionId) {
     var replica = open.get(partitionId);
     return replica == null ? null : replica.partition().followerVersion();

@@ -7,6 +7,7 @@ import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.VoterTerm;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.UnreadableMessageException;
 import dev.stator.proto.wire.CallBatch;
@@ -83,6 +84,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     final long receivedNanos;
     private final long timeoutNanos;
     private final boolean urgent;
+    private final @Nullable VoterTerm voterTerm;
     volatile boolean cancelled;
 
     Admitted(NumberedCall numbered, long bytes, long receivedNanos) {
@@ -92,6 +94,12 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       this.receivedNanos = receivedNanos;
       this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(numbered.timeoutMillis());
       this.urgent = numbered.urgent();
+      this.voterTerm = numbered.voterTerm();
+    }
+
+    @Override
+    public @Nullable VoterTerm voterTerm() {
+      return voterTerm;
     }
 
     @Override

@@ -42,6 +42,11 @@ public final class InProcessExchange implements ItemExchange {
   }
 
   @Override
+  public long voterTerm(long partitionId, String leader) {
+    return node.voterTerm(partitionId, leader);
+  }
+
+  @Override
   public @Nullable ReplicaVersion followerVersion(long partitionId) {
     return node.followerVersion(partitionId);
   }

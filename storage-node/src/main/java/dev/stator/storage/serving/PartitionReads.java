@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the reads of one replica. The log's lease decides which may be answered. Thread-safe.
+ * Serves the reads of one replica. The log decides which may be answered. Thread-safe.
  *
  * <p>The calling thread is an event loop, so it never waits for the disk or for the log. It answers
  * a point read from memory. Cache misses and range reads run on {@link CallResources}' pools.
@@ -73,7 +73,7 @@ public final class PartitionReads {
   CompletableFuture<StorageReply> get(StorageCall.Get get, CallContext context) {
     var source = new ReadPool.Source(get.tableId(), ReadPool.Kind.ITEM, context);
     var cached =
-        readHere(source, get.consistent(), () -> localRead(get, resources.triesCacheFirst));
+        readInMemory(source, get.consistent(), () -> localRead(get, resources.triesCacheFirst));
     return cached.thenCompose(reply ->
         reply.equals(CACHE_MISS)
             ? submit(resources.diskReads, source, get.consistent(), () -> localRead(get, false))
@@ -83,7 +83,7 @@ public final class PartitionReads {
   /** Omits the rows that need the disk. Their separate calls then read it in parallel. */
   CompletableFuture<StorageReply> getMany(StorageCall.GetMany get, CallContext context) {
     var source = new ReadPool.Source(get.tableId(), ReadPool.Kind.ITEM, context);
-    return readHere(source, get.consistent(), () -> cachedRows(get));
+    return readInMemory(source, get.consistent(), () -> cachedRows(get));
   }
 
   private StorageReply cachedRows(StorageCall.GetMany get) {
@@ -120,12 +120,18 @@ public final class PartitionReads {
   }
 
   /**
-   * Runs {@code local} on the calling thread, if this replica may answer such a read. After a wait
-   * for the lease, it is queued like a disk read.
+   * Runs {@code local} on the calling thread, if this replica may answer such a read. After a wait,
+   * it is queued like a disk read.
    */
   public CompletableFuture<StorageReply> readHere(
       ReadPool.Source source, boolean consistent, Supplier<StorageReply> local) {
     return new LocalRead(resources.diskReads, source, local).run(consistent);
+  }
+
+  /** Like {@link #readHere}, for a read that never blocks, and so needs no queue after a wait. */
+  public CompletableFuture<StorageReply> readInMemory(
+      ReadPool.Source source, boolean consistent, Supplier<StorageReply> local) {
+    return new LocalRead(null, source, local).run(consistent);
   }
 
   /** Runs a strongly consistent read on a thread that may wait for the disk. */
@@ -139,13 +145,13 @@ public final class PartitionReads {
     return pool.submit(source, () -> new LocalRead(pool, source, local).run(consistent));
   }
 
-  /** A read of the store, and the pool in which it continues after a wait for the lease. */
+  /** A read of the store, and the pool in which it continues after a wait, if any. */
   private final class LocalRead implements Supplier<StorageReply>, DeferredRead<StorageReply> {
-    private final ReadPool pool;
+    private final @Nullable ReadPool pool;
     private final ReadPool.Source source;
     private final Supplier<StorageReply> local;
 
-    LocalRead(ReadPool pool, ReadPool.Source source, Supplier<StorageReply> local) {
+    LocalRead(@Nullable ReadPool pool, ReadPool.Source source, Supplier<StorageReply> local) {
       this.pool = pool;
       this.source = source;
       this.local = local;
@@ -162,7 +168,25 @@ public final class PartitionReads {
 
     @Override
     public CompletableFuture<StorageReply> start() {
-      return pool.submit(source, () -> CompletableFuture.completedFuture(get()));
+      return pool == null
+          ? CompletableFuture.completedFuture(get())
+          : pool.submit(source, () -> CompletableFuture.completedFuture(get()));
+    }
+
+    @Override
+    public long termOf(String voter) {
+      var sent = source.context().voterTerm();
+      return sent != null && sent.nodeId().equals(voter) ? sent.term() : 0;
+    }
+
+    @Override
+    public long confirmedTerm() {
+      return source.confirmedTerm().get();
+    }
+
+    @Override
+    public void confirmed(long term) {
+      source.confirmedTerm().set(term);
     }
 
     @Override
@@ -195,7 +219,7 @@ public final class PartitionReads {
                 "the replica is too far behind its leader, or has lost contact with it"));
   }
 
-  /** Reads a row without checking the lease. */
+  /** Reads a row without checking that this replica leads. */
   public StorageReply localRead(StorageCall.Get get, boolean cachedOnly) {
     return guarded(() ->
         switch (state.reader().read(get.rowKey(), get.consistent(), cachedOnly)) {
@@ -220,7 +244,7 @@ public final class PartitionReads {
     if (check == null || confirmed != null || !check.version().equals(state.version())) {
       return page.get();
     }
-    var compared = readHere(source, true, () -> compare(read, check.version()));
+    var compared = readInMemory(source, true, () -> compare(read, check.version()));
     return compared.thenCompose(reply -> reply.equals(OTHER_VERSION) ? page.get() : compared);
   }
 
@@ -241,17 +265,17 @@ public final class PartitionReads {
    * similar reads queue there, it queues before it reads anything, so that a refusal wastes no
    * work.
    *
-   * @param confirmed a version that the leader has confirmed, which replaces the lease
+   * @param confirmed a version that the leader has confirmed, so that this replica need not lead
    */
   private CompletableFuture<StorageReply> startRange(
       ReadPool.Source source, RangeRead read, @Nullable ReplicaVersion confirmed) {
-    boolean needsLease = read.consistent() && confirmed == null;
+    boolean needsLeader = read.consistent() && confirmed == null;
     if (read.itemsMax() > 1 && resources.scans.readsPerThread(source) >= BACKLOG_READS_PER_THREAD) {
-      return continueAsScan(source, 0, needsLease, () -> scanStep(source, read, confirmed));
+      return continueAsScan(source, 0, needsLeader, () -> scanStep(source, read, confirmed));
     }
     var first =
         readHere(
-            source, needsLease, () -> localRange(read, RangeReader.StepLimits.BRIEF, confirmed));
+            source, needsLeader, () -> localRange(read, RangeReader.StepLimits.BRIEF, confirmed));
     return first.thenCompose(reply ->
         reply instanceof StorageReply.Ranged(var page) && continuesHere(read.behind(page))
             ? continueRange(source, page, Objects.requireNonNull(read.behind(page)), confirmed)
@@ -266,9 +290,9 @@ public final class PartitionReads {
   /** If the rest is refused, this returns the first part, and the router continues after it. */
   private CompletableFuture<StorageReply> continueRange(
       ReadPool.Source source, RangePage first, RangeRead rest, @Nullable ReplicaVersion confirmed) {
-    boolean needsLease = rest.consistent() && confirmed == null;
+    boolean needsLeader = rest.consistent() && confirmed == null;
     return continueAsScan(
-            source, first.itemBytes(), needsLease, () -> scanStep(source, rest, confirmed))
+            source, first.itemBytes(), needsLeader, () -> scanStep(source, rest, confirmed))
         .thenApply(reply ->
             switch (reply) {
               case StorageReply.Ranged(var next) -> new StorageReply.Ranged(first.and(next));

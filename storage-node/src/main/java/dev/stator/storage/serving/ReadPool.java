@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,16 @@ public final class ReadPool implements AutoCloseable {
   }
 
   /**
-   * The origin of a read.
+   * The origin of the reads of one call.
    *
    * @param tenant a table ID, or the shard of a stream
+   * @param confirmedTerm lets the steps of a strongly consistent call share one confirmation
    */
-  public record Source(Object tenant, Kind kind, CallContext context) {}
+  public record Source(Object tenant, Kind kind, CallContext context, AtomicLong confirmedTerm) {
+    public Source(Object tenant, Kind kind, CallContext context) {
+      this(tenant, kind, context, new AtomicLong());
+    }
+  }
 
   private record FlowKey(Object tenant, Kind kind) {}
 

@@ -96,7 +96,7 @@ public final class VectorCalls implements CallHandler {
 
   /**
    * A consistent search starts after an empty consistent read, which proves that the replica has
-   * every acknowledged write. As part of that read, it would be repeated whenever it outlasted the
+   * every acknowledged write. As part of that read, it would be repeated whenever it outlasted a
    * lease.
    */
   private CompletableFuture<StorageReply> read(
@@ -109,7 +109,7 @@ public final class VectorCalls implements CallHandler {
     if (!consistent) {
       return searches.submit(source, () -> reads.readHere(source, false, local));
     }
-    var confirmation = reads.readHere(source, true, () -> LEADER_CONFIRMED);
+    var confirmation = reads.readInMemory(source, true, () -> LEADER_CONFIRMED);
     return confirmation.thenCompose(reply ->
         reply.equals(LEADER_CONFIRMED)
             ? searches.submit(source, () -> CompletableFuture.completedFuture(reads.guarded(local)))

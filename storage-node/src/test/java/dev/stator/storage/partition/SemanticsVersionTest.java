@@ -1,10 +1,8 @@
 package dev.stator.storage.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
@@ -35,16 +33,6 @@ class SemanticsVersionTest {
   @AfterEach
   void close() {
     resources.close();
-  }
-
-  @Test
-  void aLeaseIsExtendedOnlyOnceNoEarlierReleaseCanJoin() throws Exception {
-    try (var replica = TestReplica.make(root.resolve("partition"), resources)) {
-      PartitionHistory.done(replica, new LogCommand.RaiseSemanticsVersion(4));
-      assertFalse(replica.current().mayExtendLease());
-      PartitionHistory.done(replica, new LogCommand.RaiseSemanticsVersion(5));
-      assertTrue(replica.current().mayExtendLease());
-    }
   }
 
   @Test

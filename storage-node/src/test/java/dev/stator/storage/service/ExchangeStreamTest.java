@@ -14,6 +14,7 @@ import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.VoterTerm;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
@@ -243,14 +244,15 @@ class ExchangeStreamTest {
     stream.onNext(
         CallBatchCodec.toMessage(
             List.of(
-                new NumberedCall(0, get, 1, false),
+                new NumberedCall(0, get, 1, false, null),
                 new NumberedCall(1, get),
-                new NumberedCall(2, get, 0, true))));
+                new NumberedCall(2, get, 0, true, new VoterTerm("n2", 7)))));
     Await.until("the timeout passes", contexts.getFirst()::isAbandoned);
     stream.onNext(CallBatchCodec.toMessage(List.of(), List.of(1L, 99L)));
     assertEquals(
         List.of(true, true, false), contexts.stream().map(CallContext::isAbandoned).toList());
     assertTrue(contexts.getLast().isUrgent());
+    assertEquals(new VoterTerm("n2", 7), contexts.getLast().voterTerm());
     stream.onError(new IOException("reset"));
     assertTrue(contexts.getLast().isAbandoned());
   }

@@ -141,8 +141,8 @@ public final class CheckedStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
-  public boolean mayExtendLease() {
-    return state.mayExtendLease();
+  public boolean mayConfirmReads() {
+    return state.mayConfirmReads();
   }
 
   @Override

@@ -375,6 +375,14 @@ public final class SimulatedRouter {
     }
 
     @Override
+    public long voterTerm(long partitionId, String leader) {
+      var replica = Objects.requireNonNull(world.members().get(node)).replica(partitionId);
+      return replica != null && node.equals(OWN_NODE)
+          ? replica.partition().log().voterTerm(leader)
+          : 0;
+    }
+
+    @Override
     public boolean isInProcess() {
       return false;
     }

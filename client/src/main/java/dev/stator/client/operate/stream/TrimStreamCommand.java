@@ -1,8 +1,8 @@
 package dev.stator.client.operate.stream;
 
-import dev.stator.client.Confirmation;
 import dev.stator.admin.StreamAdmin;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.Confirmation;
 import dev.stator.client.Guarded;
 import dev.stator.client.TableArgument;
 import dev.stator.client.operate.admin.ClusterAddress;
@@ -108,6 +108,12 @@ final class TrimStreamCommand implements Callable<Integer> {
   }
 
   private void confirm(String records) {
-    if (!accepted) { Confirmation.require("Deleting " + records, "--accept-data-loss", "This deletes " + records + ", also unread ones.", "trim"); }
+    if (!accepted) {
+      Confirmation.require(
+          "Deleting " + records,
+          "--accept-data-loss",
+          "This deletes " + records + ", also unread ones.",
+          "trim");
+    }
   }
 }

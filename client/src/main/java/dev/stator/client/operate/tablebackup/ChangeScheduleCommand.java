@@ -1,8 +1,8 @@
 package dev.stator.client.operate.tablebackup;
 
-import dev.stator.client.Confirmation;
 import dev.stator.admin.tablebackup.BackupAdmin;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.Confirmation;
 import dev.stator.client.Guarded;
 import dev.stator.client.operate.admin.datajob.BackupOptions;
 import dev.stator.coordination.tablebackup.ScheduleChange;
@@ -91,6 +91,8 @@ final class ChangeScheduleCommand implements Callable<Integer> {
     System.err.println(
         "This change deletes " + backups + " earlier than the present settings would:");
     System.err.print(BackupText.earlyExpiries(expiries));
-    if (!accepted) { Confirmation.require("Deleting " + backups, "--accept-data-loss", "", "delete"); }
+    if (!accepted) {
+      Confirmation.require("Deleting " + backups, "--accept-data-loss", "", "delete");
+    }
   }
 }

@@ -1,10 +1,9 @@
 package dev.stator.client.operate.trigger;
 
-import dev.stator.client.Confirmation;
 import dev.stator.admin.AdminClient;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.Confirmation;
 import dev.stator.client.Guarded;
-import dev.stator.client.Terminals;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.proto.trigger.ShownTrigger;
@@ -88,6 +87,12 @@ final class ApproveCommand implements Callable<Integer> {
   }
 
   private void confirm() {
-    if (!yes) { Confirmation.require("The approval", "--yes", "Anyone can add a trigger to an open cluster. Continue only if this one is yours.", "approve"); }
+    if (!yes) {
+      Confirmation.require(
+          "The approval",
+          "--yes",
+          "Anyone can add a trigger to an open cluster. Continue only if this one is yours.",
+          "approve");
+    }
   }
 }

@@ -172,8 +172,11 @@ public final class MetadataArchiver implements ControlService {
     private synchronized boolean stored(Batch batch) {
       waiting.subList(0, batch.entries().size()).clear();
       writes += batch.entries().isEmpty() ? 0 : 1;
-      boolean old = waiting.isEmpty() && batch.closedMillis() - startMillis > PERIOD_MAX.toMillis()
- && services.clock().millis() - batch.closedMillis() < MetadataHistory.HEAD_INTERVAL.toMillis();
+      boolean old =
+          waiting.isEmpty()
+              && batch.closedMillis() - startMillis > PERIOD_MAX.toMillis()
+              && services.clock().millis() - batch.closedMillis()
+                  < MetadataHistory.HEAD_INTERVAL.toMillis();
       ended |= old;
       return old || batch.last();
     }

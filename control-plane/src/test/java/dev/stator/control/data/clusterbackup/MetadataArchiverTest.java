@@ -1,16 +1,9 @@
 package dev.stator.control.data.clusterbackup;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.function.Executable;
-import java.util.concurrent.ExecutorService;
-import dev.stator.archive.store.ObjectStore;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.archive.file.ArchiveKeys;
+import dev.stator.archive.store.ObjectStore;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.core.clock.ClusterClock;
@@ -24,15 +17,21 @@ import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
-import java.nio.file.Files;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.OrderedPMap;
 

@@ -1,9 +1,9 @@
 package dev.stator.replication.simulation;
 
 /**
- * The correct lease rule, and variants that each omit one part of it. Every variant except {@link
- * #SAFE} allows a stale read, which the tests must detect. {@link UnsafeLeaseRules} implements
- * them.
+ * The correct rules for reads, and variants that each omit one part of them. Every variant except
+ * {@link #SAFE} allows a stale read, which the tests must detect. {@link UnsafeLeaseRules} and
+ * {@link SimulatedConfirmation} implement them.
  */
 public enum LeaseVariant {
   SAFE,
@@ -44,18 +44,24 @@ public enum LeaseVariant {
   WAIT_BY_LARGEST_CLOCK,
   /** A leader counts its lease by the clock that stops while a machine is suspended. */
   LEASE_BY_MONOTONIC_CLOCK,
-  /** An extension needs only a majority of the voters. */
-  EXTENSION_BY_MAJORITY,
-  /** A voter grants an extension without waiting for it. */
-  EXTENSION_WITHOUT_WAIT,
-  /** A voter grants an extension although it has not applied the leader's last entry. */
-  EXTENSION_OF_ANY_ENTRY,
-  /** A voter grants an extension although Raft has a later term. */
-  EXTENSION_IN_ANY_TERM,
-  /** An extension counts from the replies, not from before the request. */
-  EXTENSION_FROM_REPLY,
-  /** A new voter does not wait for extensions that it has missed, as before version 5. */
-  NO_WAIT_AFTER_VOTER_CHANGE,
+  /** A leader relies on its lease, although a pause can be hidden from all of its clocks. */
+  LEASE_WITH_HIDDEN_PAUSE,
+  /** A voter confirms a read although it has a later term. */
+  CONFIRMED_IN_ANY_TERM,
+  /** A voter's term counts although it was read before the read arrived. */
+  CONFIRMED_BEFORE_THE_READ,
+  /** A leader counts itself although it has voted in a later term. */
+  CONFIRMED_WITHOUT_OWN_TERM,
+  /** One other voter is enough, also of five. */
+  CONFIRMED_BY_ONE_VOTER,
+  /** Learners and removed voters count. */
+  CONFIRMED_BY_ANY_REPLICA,
+  /** A joint configuration needs only a majority of its new voters. */
+  CONFIRMED_BY_NEW_VOTERS,
+  /** A voter that may have forgotten a later term counts. */
+  CONFIRMED_BY_RESTRICTED_VOTER,
+  /** A voter counts although it was created again, and has applied nothing of its term. */
+  CONFIRMED_BY_EMPTY_VOTER,
   /**
    * Checks only Raft's role before a read, waits from apply time, and does not wait after a restart
    * or snapshot.

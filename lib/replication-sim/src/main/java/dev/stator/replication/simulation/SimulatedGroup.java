@@ -73,6 +73,12 @@ final class SimulatedGroup {
     return replica;
   }
 
+  /** A replica returns to an earlier term, as from an old copy of its files, and knows that. */
+  void returnToTerm(String node, long term) {
+    terms.put(node, term);
+    replica(node).confirmation.restricted = true;
+  }
+
   void crash(String node) {
     replicas.remove(node);
   }
@@ -139,19 +145,11 @@ final class SimulatedGroup {
     var actor = live.get(random.nextInt(live.size()));
     var other = live.get(random.nextInt(live.size()));
     return switch (random.nextInt(6)) {
-      case 0, 1 -> replicate(actor, other) || askForExtension(actor, other);
-      case 2, 3 -> acknowledge(actor, other) || answerExtension(actor);
+      case 0, 1 -> replicate(actor, other) || actor.confirmation.deliver(other);
+      case 2, 3 -> acknowledge(actor, other) || actor.confirmation.receive(other);
       case 4 -> actor.installing() ? actor.install() : actor.applyNext();
       default -> actor.applyNext();
     };
-  }
-
-  static boolean askForExtension(SimulatedReplica<?> leader, SimulatedReplica<?> voter) {
-    return leader.extension != null && leader.extension.deliver(voter);
-  }
-
-  static boolean answerExtension(SimulatedReplica<?> leader) {
-    return leader.extension != null && leader.extension.answer();
   }
 
   /** {@code electors}: ids of those who may vote, or null for some at random. */

@@ -22,6 +22,7 @@ final class SimulatedProcess implements Executor {
   private double rate;
   private final List<Runnable> tasks = new ArrayList<>();
   private long suspendedNanos;
+  private long hiddenNanos;
   private long jumpedNanos;
   private long generation;
   boolean alive;
@@ -62,7 +63,7 @@ final class SimulatedProcess implements Executor {
   }
 
   Moment moment(long worldNanos) {
-    long boot = (long) (worldNanos * rate);
+    long boot = (long) ((worldNanos - hiddenNanos) * rate);
     return new Moment(boot - suspendedNanos, boot, boot + jumpedNanos);
   }
 
@@ -79,6 +80,11 @@ final class SimulatedProcess implements Executor {
   /** The machine was suspended for some time that just passed: its monotonic clock stood still. */
   void suspended(long worldNanos) {
     suspendedNanos += (long) (worldNanos * rate);
+  }
+
+  /** The machine was paused for some time that just passed, and all of its clocks stood still. */
+  void pausedUnnoticed(long worldNanos) {
+    hiddenNanos += worldNanos;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.stator.replication.simulation;
 
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -9,7 +10,6 @@ import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.VoterReplacement;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.Replica;
 import dev.stator.runtime.clock.Moment;
@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +58,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
    */
   boolean awake;
 
-  /** The latest extension that this replica has asked for. */
-  @Nullable SimulatedExtension extension;
+  final SimulatedConfirmation confirmation;
 
   long committed;
   private @Nullable String knownLeader;
@@ -83,9 +83,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     this.awake = log.voters().surelyHave(id());
     var context = world.context(process);
     this.earlierRelease = world.usesEarlierRelease(process.id);
-    var variant =
-        earlierRelease ? LeaseVariant.NO_WAIT_AFTER_VOTER_CHANGE : world.options().variant();
-    this.leaseRule = UnsafeLeaseRules.create(variant, context);
+    this.confirmation = new SimulatedConfirmation(this, world.options().variant());
+    this.leaseRule = UnsafeLeaseRules.create(world.options().variant(), context);
     this.replica = new Replica<>(state, this, context, leaseRule);
     log.forgetArrivals();
     var position = replica.open();
@@ -285,20 +284,18 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public void extendLease(LeaseExtension asked, Consumer<Boolean> granted) {
-    if (leads()
-        && !earlierRelease
-        && asked.term() == term()
-        && !log.voters().joint()
-        && log.votersIndex() <= committed) {
-      extension = new SimulatedExtension(this, asked, granted, world.options().variant());
-    } else {
-      granted.accept(false);
-    }
+  public boolean hasMajority(long term, Predicate<String> agrees) {
+    return confirmation.hasMajority(term, agrees);
   }
 
-  boolean grantLease(LeaseExtension asked) {
-    return !earlierRelease && replica.grantLease(asked);
+  @Override
+  public List<String> otherVoters() {
+    return confirmation.otherVoters();
+  }
+
+  @Override
+  public void askTerm(String voter, LongConsumer answer) {
+    confirmation.ask(voter, answer);
   }
 
   // --- ReplicatedLog ---
@@ -335,20 +332,58 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
+  public long voterTerm(String leaderId) {
+    return earlierRelease || !live() ? 0 : confirmation.voterTerm();
+  }
+
+  @Override
   public void renew() {
     replica.renew();
   }
 
-  /** The read is interrupted before and after it takes its value: anything may happen meanwhile. */
   @Override
   public <T> CompletableFuture<Reading<T>> read(Supplier<T> read) {
+    return whileAlive(replica.read(interrupted(read)));
+  }
+
+  @Override
+  public <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
     return whileAlive(
-        replica.read(() -> {
-          world.interrupt();
-          var value = read.get();
-          world.interrupt();
-          return value;
-        }));
+        replica.read(interrupted(read), new SameThreadRead<>(interrupted(read), deferred)));
+  }
+
+  /** The read is interrupted before and after it takes its value: anything may happen meanwhile. */
+  private <T> Supplier<T> interrupted(Supplier<T> read) {
+    return () -> {
+      world.interrupt();
+      var value = read.get();
+      world.interrupt();
+      return value;
+    };
+  }
+
+  /** Keeps what the caller knows about terms, but uses none of its threads. */
+  private record SameThreadRead<T>(Supplier<T> read, DeferredRead<T> caller)
+      implements DeferredRead<T> {
+    @Override
+    public CompletableFuture<T> start() {
+      return CompletableFuture.completedFuture(read.get());
+    }
+
+    @Override
+    public long termOf(String voter) {
+      return caller.termOf(voter);
+    }
+
+    @Override
+    public long confirmedTerm() {
+      return caller.confirmedTerm();
+    }
+
+    @Override
+    public void confirmed(long term) {
+      caller.confirmed(term);
+    }
   }
 
   /** A future that never completes once the process has crashed. */

@@ -53,6 +53,7 @@ public final class Simulation {
   private final Map<UUID, SimulatedGroup> groups = new TreeMap<>();
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
   private final Set<String> earlierRelease = new TreeSet<>();
+  private final Set<String> choseLeases = new TreeSet<>();
   private Consumer<String> restart = node -> {};
   private long nowNanos;
   private long timersMade;
@@ -81,8 +82,8 @@ public final class Simulation {
   }
 
   /**
-   * Chooses the release with which a node opens its replicas from now on. One before version 5
-   * refuses lease extensions, and does not wait for them after it has become a voter.
+   * Chooses the release with which a node opens its replicas from now on. One before version 6 uses
+   * leases, and does not report its terms.
    */
   public void useEarlierRelease(String nodeId, boolean earlier) {
     if (earlier) {
@@ -90,6 +91,15 @@ public final class Simulation {
     } else {
       earlierRelease.remove(nodeId);
     }
+  }
+
+  /** Makes a node read under leases, whatever the options say. Call it before the node starts. */
+  void chooseLeases(String nodeId) {
+    choseLeases.add(nodeId);
+  }
+
+  boolean usesLeases(String nodeId) {
+    return !options.quorumReads() || choseLeases.contains(nodeId) || usesEarlierRelease(nodeId);
   }
 
   boolean usesEarlierRelease(String nodeId) {
@@ -314,7 +324,10 @@ public final class Simulation {
     return true;
   }
 
-  /** A wall clock is set ahead, or a machine sleeps through some time. */
+  /**
+   * A wall clock is set ahead, or a machine sleeps through some time. No clock shows that sleep on
+   * a node with quorum reads.
+   */
   private void disturbClock() {
     var process = any(processes.values());
     long nanos = random.nextLong(3 * LEASE_NANOS);
@@ -327,7 +340,11 @@ public final class Simulation {
       while (nowNanos < until) {
         interruptedStep();
       }
-      process.suspended(nowNanos - before);
+      if (usesLeases(process.id) && options.variant() != LeaseVariant.LEASE_WITH_HIDDEN_PAUSE) {
+        process.suspended(nowNanos - before);
+      } else {
+        process.pausedUnnoticed(nowNanos - before);
+      }
       process.paused = false;
     }
   }
@@ -386,7 +403,7 @@ public final class Simulation {
   ReplicaContext context(SimulatedProcess process) {
     long generation = process.generation();
     return new ReplicaContext(
-        LeaseTimes.of(ELECTION_TIMEOUT, options.quorumReads()),
+        LeaseTimes.of(ELECTION_TIMEOUT, !usesLeases(process.id)),
         () -> process.moment(nowNanos),
         task -> {
           if (process.generation() == generation) {

@@ -10,7 +10,7 @@ package dev.stator.replication.simulation;
  * @param installs a follower is sent a snapshot although the log would do
  * @param transfers a leader hands over
  * @param flushes a replica flushes and purges its log
- * @param clockJumps a process's wall clock jumps ahead
+ * @param clockJumps a process's wall clock jumps ahead, or it is paused while its clocks stop
  */
 public record SimulationOptions(
     boolean quorumReads,

@@ -2,7 +2,6 @@ package dev.stator.replication.simulation;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.Lease;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.runtime.clock.Moment;
@@ -16,8 +15,18 @@ final class UnsafeLeaseRules {
 
   static SimulatedLeaseRule create(LeaseVariant variant, ReplicaContext context) {
     return switch (variant) {
-      // These bugs are not in the rule; see SimulatedLog.receive and SimulatedExtension.
-      case SAFE, ARRIVAL_BY_INDEX, EXTENSION_BY_MAJORITY, EXTENSION_IN_ANY_TERM ->
+      // These bugs are not in the rule; see SimulatedLog.receive and SimulatedConfirmation.
+      case SAFE,
+          ARRIVAL_BY_INDEX,
+          LEASE_WITH_HIDDEN_PAUSE,
+          CONFIRMED_IN_ANY_TERM,
+          CONFIRMED_BEFORE_THE_READ,
+          CONFIRMED_WITHOUT_OWN_TERM,
+          CONFIRMED_BY_ONE_VOTER,
+          CONFIRMED_BY_ANY_REPLICA,
+          CONFIRMED_BY_NEW_VOTERS,
+          CONFIRMED_BY_RESTRICTED_VOTER,
+          CONFIRMED_BY_EMPTY_VOTER ->
           new SimulatedLeaseRule(context);
       case NO_CHECK_BEFORE -> noCheckBefore(context);
       case NO_CHECK_AFTER -> noCheckAfter(context);
@@ -34,10 +43,6 @@ final class UnsafeLeaseRules {
       case WAIT_WITHOUT_MARGIN -> waitWithoutMargin(context);
       case WAIT_BY_LARGEST_CLOCK -> waitByLargestClock(context);
       case LEASE_BY_MONOTONIC_CLOCK -> leaseByMonotonicClock(context);
-      case EXTENSION_WITHOUT_WAIT -> extensionWithoutWait(context);
-      case EXTENSION_OF_ANY_ENTRY -> extensionOfAnyEntry(context);
-      case EXTENSION_FROM_REPLY -> extensionFromReply(context);
-      case NO_WAIT_AFTER_VOTER_CHANGE -> noWaitAfterVoterChange(context);
       case FIRST_DRAFT -> firstDraft(context);
     };
   }
@@ -199,40 +204,6 @@ final class UnsafeLeaseRules {
         var sent = current.sent();
         return sent != null && now.monotonic() - sent.monotonic() < context.times().leaseNanos();
       }
-    };
-  }
-
-  private static SimulatedLeaseRule extensionWithoutWait(ReplicaContext context) {
-    return new SimulatedLeaseRule(context) {
-      @Override
-      public boolean grant(LeaseExtension extension, Moment now) {
-        return isLast(extension);
-      }
-    };
-  }
-
-  private static SimulatedLeaseRule extensionOfAnyEntry(ReplicaContext context) {
-    return new SimulatedLeaseRule(context) {
-      @Override
-      protected boolean isLast(LeaseExtension extension) {
-        return !raftLeader || super.isLast(extension);
-      }
-    };
-  }
-
-  private static SimulatedLeaseRule extensionFromReply(ReplicaContext context) {
-    return new SimulatedLeaseRule(context) {
-      @Override
-      public boolean extended(LeaseExtension extension, Moment sent) {
-        return super.extended(extension, context.clock().get());
-      }
-    };
-  }
-
-  private static SimulatedLeaseRule noWaitAfterVoterChange(ReplicaContext context) {
-    return new SimulatedLeaseRule(context) {
-      @Override
-      public void votersChanging(Moment now) {}
     };
   }
 

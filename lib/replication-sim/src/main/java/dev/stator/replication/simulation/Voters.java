@@ -38,16 +38,6 @@ record Voters(List<String> now, List<String> before) {
   }
 
   boolean majority(Predicate<String> agrees) {
-    return majority(now, agrees) && (!joint() || majority(before, agrees));
-  }
-
-  private static boolean majority(List<String> voters, Predicate<String> agrees) {
-    int agree = 0;
-    for (var voter : voters) {
-      if (agrees.test(voter)) {
-        agree++;
-      }
-    }
-    return 2 * agree > voters.size();
+    return rules().isMajority(agrees);
   }
 }

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Seeds;
-import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LeaseStoriesTest {
   private static final int NOISY_RUNS = 200;
   private static final double LEASE_IS_OVER = 50;
-  private static final double RENEWAL_IS_DUE = 30;
 
   /** A story: what happens after A has become leader. */
   enum Story {
@@ -41,12 +38,7 @@ class LeaseStoriesTest {
     NO_CHECK_BEFORE,
     FIRST_DRAFT,
     NO_WAIT_AFTER_INSTALL,
-    LEASE_FROM_UNSTAMPED,
-    EXTENSION_BY_MAJORITY,
-    EXTENSION_WITHOUT_WAIT,
-    EXTENSION_OF_ANY_ENTRY,
-    EXTENSION_FROM_REPLY,
-    NO_WAIT_AFTER_VOTER_CHANGE;
+    LEASE_FROM_UNSTAMPED;
 
     LeaseVariant variant() {
       return LeaseVariant.valueOf(name());
@@ -67,11 +59,6 @@ class LeaseStoriesTest {
         case NO_CHECK_BEFORE, FIRST_DRAFT -> aReaderIsEarlierThanTheLog(stage);
         case NO_WAIT_AFTER_INSTALL -> aSnapshotHidesALease(stage);
         case LEASE_FROM_UNSTAMPED -> anEntryWithoutAStampHoldsALease(stage);
-        case EXTENSION_BY_MAJORITY -> cTakesOverAfterAnExtension(stage, "B");
-        case EXTENSION_WITHOUT_WAIT -> cTakesOverAfterAnExtension(stage, "B", "C");
-        case EXTENSION_OF_ANY_ENTRY -> anOldReleaseEndsTheWaitForAnExtension(stage);
-        case EXTENSION_FROM_REPLY -> theRepliesToAnExtensionAreLate(stage);
-        case NO_WAIT_AFTER_VOTER_CHANGE -> aNewVoterMissesAnExtension(stage);
       }
       for (var node : new String[] {"A", "B", "C"}) {
         stage.tasks(node);
@@ -106,13 +93,6 @@ class LeaseStoriesTest {
     }
   }
 
-  @Test
-  void aNewVoterOfAnEarlierReleaseIsSafeOnlyWithoutExtensions() {
-    var story = Story.NO_WAIT_AFTER_VOTER_CHANGE;
-    assertNotNull(story.play(new Stage(LeaseVariant.SAFE).withEarlierRelease("D", true)).stale());
-    assertNull(story.play(new Stage(LeaseVariant.SAFE).withEarlierRelease("D", false)).stale());
-  }
-
   /** Else a stage on which nobody ever serves would pass every test of the safe rule. */
   @ParameterizedTest
   @EnumSource(names = {"SAFE"})
@@ -141,62 +121,24 @@ class LeaseStoriesTest {
     }
   }
 
-  /**
-   * B leads and adds D, but neither B nor C applies anything, so only Raft's term tells them that A
-   * was replaced. Noise would make them apply, so this story has none.
-   */
-  @ParameterizedTest
-  @EnumSource(names = {"SAFE", "EXTENSION_IN_ANY_TERM"})
-  void votersOfALaterTermRefuseAnExtension(LeaseVariant variant) {
-    var stage = new Stage(variant);
-    aLeads(stage);
-    stage.elect("B", "C");
-    stage.commit("B", "C");
-    stage.addD("B", "C");
-    for (String follower : List.of("D", "C", "D", "C")) {
-      stage.commit("B", follower);
-    }
-    stage.exchange("B", "D");
-    stage.pass(RENEWAL_IS_DUE);
-    stage.extend("A", "B", "C");
-    stage.elect("D", "C");
-    writeAfterTheLoggedLease(stage, "D", "C");
-    assertEquals(variant == LeaseVariant.SAFE, stage.stale() == null);
-  }
-
+  /** A leader of version 5 may have extended its lease without this voter. */
   @Test
-  void readsWithoutWritesAddAnEntryOnlyEveryTwentyFiveLeases() {
-    var stage = new Stage(LeaseVariant.SAFE);
+  void aLeaderThatWasElectedDuringAChangeOfVotersWaits() {
+    var stage = new Stage(SimulationOptions.calm().withQuorumReads(), 3, null);
     aLeads(stage);
-    long last = stage.lastIndex("A");
-    for (int read = 1; read <= 19; read++) {
-      stage.pass(LEASE_IS_OVER);
-      stage.extend("A", "B", "C");
-      stage.tasks("A");
-      assertEquals(read, stage.served());
-    }
-    assertEquals(last, stage.lastIndex("A"));
-    stage.pass(2 * LEASE_IS_OVER);
-    stage.extend("A", "B", "C");
-    assertEquals(last + 1, stage.lastIndex("A"));
-  }
-
-  @Test
-  void aSilentVoterDelaysOneReadUntilAnEntryReplacesTheExtension() {
-    var stage = new Stage(LeaseVariant.SAFE);
-    aLeads(stage);
+    stage.addD("A", "A");
+    stage.exchange("A", "D");
     stage.pass(LEASE_IS_OVER);
-    stage.extend("A", "B");
+    stage.exchange("A", "B");
     stage.settle("A", "B");
+    stage.settle("A", "D");
+    stage.elect("D", "B");
+    stage.settle("D", "B");
+    stage.readWithTermOf("D", "B");
     assertEquals(0, stage.served());
-    stage.pass(6);
-    stage.settle("A", "B");
-    assertEquals(1, stage.served());
-
     stage.pass(LEASE_IS_OVER);
-    stage.read("A");
-    stage.settle("A", "B");
-    assertEquals(2, stage.served());
+    stage.readWithTermOf("D", "B");
+    assertEquals(1, stage.served());
   }
 
   private static void aLeads(Stage stage) {
@@ -421,62 +363,6 @@ class LeaseStoriesTest {
     stage.write("B");
     stage.settle("B", "C");
     stage.read("A");
-  }
-
-  /** A extends its lease with these voters. C leads, and writes once the logged lease is over. */
-  private static void cTakesOverAfterAnExtension(Stage stage, String... voters) {
-    stage.pass(RENEWAL_IS_DUE);
-    stage.extend("A", voters);
-    stage.cut("A");
-    stage.elect("C", "B");
-    writeAfterTheLoggedLease(stage, "C", "B");
-  }
-
-  private static void writeAfterTheLoggedLease(Stage stage, String leader, String... followers) {
-    Stream.of(followers).forEach(follower -> stage.settle(leader, follower));
-    stage.pass(LEASE_IS_OVER - RENEWAL_IS_DUE);
-    stage.write(leader);
-    Stream.of(followers).forEach(follower -> stage.settle(leader, follower));
-    stage.read("A");
-  }
-
-  /**
-   * A releases its lease, but C is behind, so the transfer fails and A serves again. C applies the
-   * release only after it has granted an extension.
-   */
-  private static void anOldReleaseEndsTheWaitForAnExtension(Stage stage) {
-    stage.release("A");
-    for (int attempt = 0; attempt < 35; attempt++) {
-      stage.exchange("A", "B");
-      stage.pass(0.5);
-      stage.tasks("A");
-    }
-    stage.send("A", "C", Long.MAX_VALUE);
-    cTakesOverAfterAnExtension(stage, "B", "C");
-  }
-
-  /** The replies arrive just before the timeout's task runs, and C has waited by then. */
-  private static void theRepliesToAnExtensionAreLate(Stage stage) {
-    stage.pass(RENEWAL_IS_DUE);
-    stage.askForExtension("A", "B", "C");
-    stage.pass(RENEWAL_IS_DUE);
-    stage.answerExtension("A");
-    stage.cut("A");
-    stage.elect("C", "B");
-    writeAfterTheLoggedLease(stage, "C", "B");
-  }
-
-  /** D has A's log as a learner, so it is not asked. It becomes a voter just afterwards. */
-  private static void aNewVoterMissesAnExtension(Stage stage) {
-    stage.addD("A", "A");
-    stage.send("A", "D", Long.MAX_VALUE);
-    stage.pass(RENEWAL_IS_DUE);
-    stage.extend("A", "B", "C");
-    stage.answer("A", "D");
-    stage.send("A", "D", Long.MAX_VALUE);
-    stage.cut("A");
-    stage.elect("D", "B", "C");
-    writeAfterTheLoggedLease(stage, "D", "B", "C");
   }
 
   /** A, elected again, takes the first entry of its term for a lease; B cannot know of that. */

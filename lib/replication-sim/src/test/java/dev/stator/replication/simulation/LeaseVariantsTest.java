@@ -19,28 +19,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The rule of leases under many random schedules, and the same with one part left out, which must
+ * The rules for reads under many random schedules, and the same with one part left out, which must
  * be noticed. A read is stale when it returns less than was acknowledged, or read, before it was
  * asked.
  *
  * <p>Random schedules find a few of the variants within some thousand seeds. The others need too
- * many things in the right order; {@link LeaseStoriesTest} plays those.
+ * many things in the right order; {@link LeaseStoriesTest} and {@link ConfirmationStoriesTest} play
+ * those.
  */
 class LeaseVariantsTest {
   private static final int STEPS = 600;
   private static final int SAFE_SEEDS = Tier.choose(500, 10_000);
   private static final int SEEDS_MAX = 6_000;
+  private static final String SPARE = "spare";
   private static final long MOVE_INTERVAL_NANOS = 200_000_000;
 
   @Test
@@ -55,37 +57,47 @@ class LeaseVariantsTest {
     assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
   }
 
-  /** Writes renew the lease themselves, so extensions need schedules with few of them. */
-  @Test
-  void extensionsNeverAnswerStaleWhileVotersChange() {
+  /** Writes confirm reads themselves, so the other ways need schedules with few of them. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void quorumReadsNeverAnswerStaleWhileVotersChange(int voters) {
     long reads = 0;
-    for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS).toArray()) {
-      var run = Run.withFewWrites(seed, LeaseVariant.SAFE);
+    for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS / 4).toArray()) {
+      var run = Run.withFewWrites(seed, LeaseVariant.SAFE, voters);
       assertNull(run.go(), "seed " + seed);
       reads += run.served;
     }
-    System.out.println("few writes: " + SAFE_SEEDS + " seeds, " + reads + " reads served");
     assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
   }
 
-  /** Nodes are upgraded one by one, and extensions begin when the last has restarted. */
+  /** Nodes are upgraded one by one, and some keep their leases. */
   @Test
   void aRollingUpgradeNeverAnswersStale() {
-    int finalized = 0;
+    long reads = 0;
     for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS).toArray()) {
-      var run = Run.withFewWrites(seed, LeaseVariant.SAFE).upgrading();
+      var run = Run.withFewWrites(seed, LeaseVariant.SAFE, 3).upgrading();
       assertNull(run.go(), "seed " + seed);
-      finalized += run.outdated.isEmpty() && run.served > 0 ? 1 : 0;
+      reads += run.served;
     }
-    assertTrue(finalized > SAFE_SEEDS / 4, "hardly any upgrade was finalized: " + finalized);
+    assertTrue(reads > SAFE_SEEDS, "hardly any read was served: " + reads);
+  }
+
+  @Test
+  void aHiddenPauseOfANodeWithLeasesAffectsOnlyItsOwnReads() {
+    for (long seed : new Random(Seeds.get()).longs(SAFE_SEEDS / 4).toArray()) {
+      var run = Run.withFewWrites(seed, LeaseVariant.LEASE_WITH_HIDDEN_PAUSE, 3).upgrading();
+      run.checksLeases = false;
+      assertNull(run.go(), "seed " + seed);
+    }
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EXTENSION_BY_MAJORITY", "EXTENSION_WITHOUT_WAIT"})
-  void variantOfExtensionsIsCaught(LeaseVariant variant) {
+  @EnumSource(
+      names = {"CONFIRMED_IN_ANY_TERM", "CONFIRMED_BEFORE_THE_READ", "CONFIRMED_BY_ANY_REPLICA"})
+  void variantOfQuorumReadsIsCaught(LeaseVariant variant) {
     assertTrue(
         LongStream.range(0, SEEDS_MAX)
-            .anyMatch(seed -> Run.withFewWrites(seed, variant).go() != null),
+            .anyMatch(seed -> Run.withFewWrites(seed, variant, 3).go() != null),
         variant + " was not caught by " + SEEDS_MAX + " seeds");
   }
 
@@ -107,7 +119,8 @@ class LeaseVariantsTest {
         "REVEAL_DURING_WAIT",
         "COUNT_FROM_APPLY",
         "WAIT_BY_LARGEST_CLOCK",
-        "LEASE_BY_MONOTONIC_CLOCK"
+        "LEASE_BY_MONOTONIC_CLOCK",
+        "LEASE_WITH_HIDDEN_PAUSE"
       })
   void variantIsCaught(LeaseVariant variant) {
     String caught = null;
@@ -120,32 +133,31 @@ class LeaseVariantsTest {
     assertNotNull(caught, variant + " was not caught by " + SEEDS_MAX + " seeds");
   }
 
-  /** One seed: three replicas, and clients that write and read at any of them. */
+  /** One seed: some replicas, and clients that write and read at any of them. */
   private static final class Run {
     private final Simulation world;
     private final UUID groupId = new UUID(1, 1);
-    private final List<Peer> peers =
-        List.of(new Peer("n1", "n1", "n1"), new Peer("n2", "n2", "n2"), new Peer("n3", "n3", "n3"));
+    private final List<Peer> peers;
     private final Map<String, ListState.Disk> disks = new TreeMap<>();
     private final Map<String, ListState> states = new TreeMap<>();
     private final Map<String, ReplicatedLog<String>> logs = new TreeMap<>();
-    private final Set<String> outdated = new TreeSet<>();
     private final boolean fewWrites;
     private long floor = -1;
+    private boolean checksLeases = true;
     private long writtenTerm;
     private int served;
     private @Nullable String stale;
 
     Run(long seed, SimulationOptions options) {
-      this(seed, options, false);
+      this(seed, options, false, 3);
     }
 
-    /** Only a new leader gets writes. A fourth node replaces a voter now and then. */
-    static Run withFewWrites(long seed, LeaseVariant variant) {
-      var options = new SimulationOptions(false, variant, 20, 5, 5, 5, 100, 5);
-      var run = new Run(seed, options, true);
-      run.disks.put("n4", new ListState.Disk());
-      run.start("n4");
+    /** Only a new leader gets writes. Another node replaces a voter now and then. */
+    static Run withFewWrites(long seed, LeaseVariant variant, int voters) {
+      var options = new SimulationOptions(true, variant, 20, 5, 5, 5, 100, 5);
+      var run = new Run(seed, options, true, voters);
+      run.disks.put(SPARE, new ListState.Disk());
+      run.start(SPARE);
       run.world.later(MOVE_INTERVAL_NANOS, run::move);
       return run;
     }
@@ -163,6 +175,9 @@ class LeaseVariantsTest {
 
     private void upgrade(String node) {
       world.useEarlierRelease(node, false);
+      if (world.random().nextInt(3) == 0) {
+        world.chooseLeases(node);
+      }
       if (world.alive(node)) {
         world.crashForAWhile(node);
       }
@@ -170,7 +185,7 @@ class LeaseVariantsTest {
 
     private void move() {
       var voters = new ArrayList<>(peers);
-      voters.add(new Peer("n4", "n4", "n4"));
+      voters.add(new Peer(SPARE, SPARE, SPARE));
       voters.remove(world.random().nextInt(voters.size()));
       logs.forEach((node, log) -> {
         if (world.alive(node)) {
@@ -180,8 +195,13 @@ class LeaseVariantsTest {
       world.later(world.random().nextLong(2 * MOVE_INTERVAL_NANOS), this::move);
     }
 
-    private Run(long seed, SimulationOptions options, boolean fewWrites) {
+    private Run(long seed, SimulationOptions options, boolean fewWrites, int voters) {
       this.fewWrites = fewWrites;
+      peers =
+          IntStream.rangeClosed(1, voters)
+              .mapToObj(i -> "n" + i)
+              .map(id -> new Peer(id, id, id))
+              .toList();
       world = new Simulation(seed, options);
       world.onCrash(this::start);
       peers.forEach(peer -> disks.put(peer.id(), new ListState.Disk()));
@@ -222,15 +242,9 @@ class LeaseVariantsTest {
       }
       var state = new ListState(disk, states);
       states.put(node, state);
-      state.extensionsAllowed = outdated::isEmpty;
-      if (world.usesEarlierRelease(node)) {
-        outdated.add(node);
-      } else {
-        outdated.remove(node);
-      }
       try {
         ReplicatedLog<String> log =
-            world.start(node).open(groupId, node.equals("n4") ? List.of() : peers, state);
+            world.start(node).open(groupId, node.equals(SPARE) ? List.of() : peers, state);
         logs.put(node, log);
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
@@ -256,18 +270,30 @@ class LeaseVariantsTest {
       }
     }
 
+    /** Some reads come with the term of a random node, and can be delayed on their way. */
     private void read(String node) {
+      long before = floor;
+      var voter = List.copyOf(logs.keySet()).get(world.random().nextInt(logs.size()));
+      long term = logs.get(voter).voterTerm(node);
+      if (world.usesLeases(node) || world.random().nextBoolean()) {
+        read(node, before, voter, 0);
+      } else {
+        world.later(world.random().nextLong(20_000_000), () -> read(node, before, voter, term));
+      }
+    }
+
+    private void read(String node, long before, String voter, long term) {
       var log = logs.get(node);
       var state = states.get(node);
-      if (log == null || state == null || !world.alive(node)) {
+      if (log == null || state == null || !world.alive(node) || world.process(node).paused) {
         return;
       }
-      long before = floor;
-      log.read(state::lastWrite)
+      boolean checked = checksLeases || !world.usesLeases(node);
+      log.read(state::lastWrite, new CallerTerm<>(state::lastWrite, voter, term))
           .thenAccept(reading -> {
             if (reading instanceof Reading.Value<Long>(Long version)) {
               served++;
-              if (version < before) {
+              if (checked && version < before) {
                 stale = node + " answered " + version + " after " + before + " was known";
               }
               floor = Math.max(floor, version);

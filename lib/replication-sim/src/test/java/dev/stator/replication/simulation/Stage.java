@@ -20,19 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three replicas, A, B and C, that do what a script says, in that order, and nothing else; and,
- * when noise is asked for, small things between the steps that Raft might do at any time. A step
- * that is not possible does nothing: under the safe rule much of a script is.
+ * Replicas A, B, C and so on that do what a script says, in that order, and nothing else; and, when
+ * noise is asked for, small things between the steps that Raft might do at any time. A step that is
+ * not possible does nothing: under the safe rule much of a script is.
  */
 final class Stage {
-  private static final List<Peer> PEERS =
-      List.of(new Peer("A", "A", "A"), new Peer("B", "B", "B"), new Peer("C", "C", "C"));
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final int ROUNDS = 6;
   private static final int NOISE_MAX = 3;
   private static final long NOISE_NANOS_MAX = 50_000;
 
   private final Simulation world;
+  private final List<Peer> founders;
   private final Random noise;
   private final boolean noisy;
   private final Map<String, SimulatedReplication> processes = new TreeMap<>();
@@ -56,7 +55,7 @@ final class Stage {
       this(groupId, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
-    void open(String node, SimulatedReplication process) {
+    void open(String node, SimulatedReplication process, List<Peer> founders) {
       var disk = disks.get(node);
       if (disk == null) {
         throw new IllegalArgumentException(node);
@@ -64,42 +63,40 @@ final class Stage {
       var state = new ListState(disk, states);
       states.put(node, state);
       try {
-        logs.put(node, process.open(groupId, isFounder(node) ? PEERS : List.of(), state));
+        logs.put(
+            node,
+            process.open(groupId, founders.contains(peer(node)) ? founders : List.of(), state));
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
       }
     }
   }
 
-  private static boolean isFounder(String node) {
-    return PEERS.stream().anyMatch(peer -> peer.id().equals(node));
+  private static Peer peer(String node) {
+    return new Peer(node, node, node);
   }
 
+  /** Three replicas with leases. */
   Stage(LeaseVariant variant) {
-    this(variant, 0, false);
+    this(SimulationOptions.calm().withVariant(variant), 3, null);
   }
 
   Stage(LeaseVariant variant, long noiseSeed) {
-    this(variant, noiseSeed, true);
+    this(SimulationOptions.calm().withVariant(variant), 3, noiseSeed);
   }
 
-  private Stage(LeaseVariant variant, long noiseSeed, boolean noisy) {
-    this.noisy = noisy;
-    noise = new Random(noiseSeed);
-    world = new Simulation(noiseSeed, SimulationOptions.calm().withVariant(variant));
+  Stage(SimulationOptions options, int voters, @Nullable Long noiseSeed) {
+    noisy = noiseSeed != null;
+    long seed = noisy ? noiseSeed : 0;
+    noise = new Random(seed);
+    founders = Stream.of("A", "B", "C", "D", "E").limit(voters).map(Stage::peer).toList();
+    world = new Simulation(seed, options);
     world.calm();
-    for (var peer : PEERS) {
+    for (var peer : founders) {
       parent.disks.put(peer.id(), new ListState.Disk());
       start(peer.id());
       clockRate(peer.id(), noisy ? 0.98 + 0.04 * noise.nextDouble() : 1);
     }
-  }
-
-  /** Makes a node that has not started yet use a release before version 5. */
-  Stage withEarlierRelease(String node, boolean extensionsAllowed) {
-    world.useEarlierRelease(node, true);
-    parent.states.values().forEach(state -> state.extensionsAllowed = () -> extensionsAllowed);
-    return this;
   }
 
   // --- What a script says ---
@@ -107,7 +104,7 @@ final class Stage {
   void start(String node) {
     var process = world.start(node);
     processes.put(node, process);
-    parent.open(node, process);
+    parent.open(node, process, founders);
   }
 
   /**
@@ -117,7 +114,7 @@ final class Stage {
    */
   void split(String node, boolean released) {
     child.disks.put(node, state(node).base(released));
-    child.open(node, Objects.requireNonNull(processes.get(node)));
+    child.open(node, Objects.requireNonNull(processes.get(node)), founders);
   }
 
   /** Plays these steps with the child's replicas. */
@@ -164,25 +161,54 @@ final class Stage {
     parent.disks.put("D", new ListState.Disk());
     start("D");
     clockRate("D", 1);
-    var voters = Stream.of("B", "D", third).map(id -> new Peer(id, id, id)).toList();
+    var voters = Stream.of("B", "D", third).map(Stage::peer).toList();
     log(leader).changeVoters(ANY_TERM, voters, VoterReplacement.JOINT);
   }
 
-  /** Starts a read, and delivers the lease extension that it asks for to these voters. */
-  void askForExtension(String leader, String... voters) {
-    read(leader);
+  void restartWithEarlierRelease(String node) {
+    world.useEarlierRelease(node, true);
+    restart(node);
+  }
+
+  void passUnnoticedBy(String node, double millis) {
+    pass(millis);
+    world.process(node).pausedUnnoticed((long) (millis * NANOS_PER_MILLI));
+  }
+
+  /** Deletes the node's replica, and opens an empty one. */
+  void recreate(String node) {
+    group().remove(node);
+    parent.disks.put(node, new ListState.Disk());
+    parent.open(node, Objects.requireNonNull(processes.get(node)), List.of());
+  }
+
+  void returnToTerm(String node, long term) {
+    group().returnToTerm(node, term);
+  }
+
+  void deliverTermQuery(String leader, String voter) {
+    replica(leader).confirmation.deliver(replica(voter));
+  }
+
+  /**
+   * For each voter in turn: a reply that is on its way arrives, or else it is asked and replies.
+   */
+  void queryTerms(String leader, String... voters) {
+    var confirmation = replica(leader).confirmation;
     for (String voter : voters) {
-      SimulatedGroup.askForExtension(replica(leader), replica(voter));
+      noise();
+      if (!confirmation.receive(replica(voter))) {
+        deliverTermQuery(leader, voter);
+        confirmation.receive(replica(voter));
+      }
     }
   }
 
-  void answerExtension(String leader) {
-    SimulatedGroup.answerExtension(replica(leader));
-  }
-
-  void extend(String leader, String... voters) {
-    askForExtension(leader, voters);
-    answerExtension(leader);
+  /** A read from a server that hosts {@code voter}. */
+  void readWithTermOf(String node, String voter) {
+    long known = floor;
+    var read = new CallerTerm<>(state(node)::lastWrite, voter, log(voter).voterTerm(node));
+    log(node).read(read.read(), read).thenAccept(reading -> answered(node, reading, known));
   }
 
   /** One round after which neither applies anything. */
@@ -233,7 +259,7 @@ final class Stage {
     }
   }
 
-  private void apply(String node) {
+  void apply(String node) {
     var replica = replica(node);
     do {
       noise();

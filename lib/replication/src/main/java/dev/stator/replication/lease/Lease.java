@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the term in which this instance serves, or 0
  * @param from monotonic time from which it may reveal state in that term
- * @param sent send time of its newest entry or extension that counts; the lease starts there
+ * @param sent send time of its newest entry that counts; the lease starts there
  * @param lastSequence its newest entry applied in this term
  * @param foreignUntil monotonic time until which another instance may hold a lease
  * @param releasedTerm the term whose lease it has released without yet applying the release entry,

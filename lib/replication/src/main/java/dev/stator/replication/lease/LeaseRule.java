@@ -6,7 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a replica may serve a strongly consistent read from its own store (INV-4).
+ * Decides when a replica serves, and whether a lease lets it answer a strongly consistent read
+ * (INV-4). Leases are used only with {@code --reads lease}. Otherwise D is 0, and {@code
+ * StrongReads} asks a majority, but every replica still waits for the leases of others.
  *
  * <p><b>The idea.</b> Every committed command entry grants its proposer a lease of duration D, and
  * every later leader waits for that lease to expire before it serves. The log carries the leases,
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * immediately. Here an election may happen at any time, and only serving waits.
  *
  * <p><b>The invariant.</b> No replica returns a result in a later term while a leader of an earlier
- * term can still answer a read under its lease. This assumes bounded clock rates.
+ * term can still answer a read under its lease. This assumes bounded clock rates, and so that no
+ * pause is hidden from all clocks.
  *
  * <p><b>The rule.</b>
  *
@@ -42,14 +45,7 @@ import org.jspecify.annotations.Nullable;
  *       that apply it need not wait. Only an instance that serves and has waited may release, and
  *       the entry counts only in the term of the released lease.
  *   <li>The second check also passes, without a lease, given an own entry that was sent after the
- *       read arrived and applied in the same term. This trusts no clock, and is the only way with
- *       quorum reads.
- *   <li>An <i>extension</i> restarts a lease without an entry. The leader records the send time,
- *       and then asks every other voter of its committed configuration. A voter grants it if Raft's
- *       term is still the leader's, and the last entry with a lease that it has applied is the
- *       leader's last. It then waits W from that moment. If all voters grant it, the lease lasts D
- *       from the send time.
- *   <li>Applying a joint configuration extends the wait to W from that moment.
+ *       read arrived and applied in the same term. This trusts no clock.
  * </ol>
  *
  * <p><b>Why it holds.</b> The lease of p comes from its entry x, committed in p's term. A leader q
@@ -59,15 +55,6 @@ import org.jspecify.annotations.Nullable;
  * existed when x was sent: a value read <i>before</i> a renewal is current when that renewal is
  * applied. The first check places the value after the start of the term, and comparing terms
  * forbids a read that spans two.
- *
- * <p><b>Why an extension holds.</b> Let p send it at time s. Every voter was in p's term after s,
- * so every later leader q is elected after s. If q was a voter, it has granted the extension before
- * it applied an entry of its own, and waits. A majority would not be enough, because q might be
- * outside it. If q was no voter, a joint configuration that was logged after s made it one, and q
- * waits from applying that. An earlier release would not, so extensions need cluster version 5. A
- * voter grants only after p's last entry, so no earlier release of p can end its wait afterwards.
- * An extension needs no fsync, because a voter that restarts waits W anyway, or applies that entry
- * again with a later arrival.
  *
  * <p><b>Crashes.</b> Leases are never stored outside the log. If the leader crashes, its successor
  * waits out the rest of W after the last entry arrived, however soon it is elected. A restarted
@@ -106,23 +93,12 @@ import org.jspecify.annotations.Nullable;
  * then.
  *
  * <p>This class has no thread or clock. The owner serialises calls that change it ({@link #send},
- * {@link #opened}, {@link #applied}, {@link #release}, {@link #installed}, {@link #closed} and
- * those of extensions); checks may run on any thread. Only tests subclass it, to show that each
+ * {@link #opened}, {@link #applied}, {@link #release}, {@link #installed}, {@link #votersChanging}
+ * and {@link #closed}); checks may run on any thread. Only tests subclass it, to show that each
  * part is needed.
  */
 public class LeaseRule {
   private static final int SENT_MAX = 64;
-
-  /**
-   * An entry is extended for at most this many leases. The next entry shows whether the leader can
-   * still commit, so that a stalled leader is also replaced if it has only reads.
-   */
-  private static final int EXTENDED_LEASES_MAX = 25;
-
-  /**
-   * @param arrived for an own entry, when it was applied
-   */
-  private record AppliedEntry(LeaseStamp stamp, long term, long arrived) {}
 
   private final LeaseTimes times;
   private final Map<Long, Moment> sent =
@@ -136,9 +112,6 @@ public class LeaseRule {
   private volatile long incarnation;
   private volatile Lease lease;
   private boolean closed;
-
-  /** The last applied entry, if its lease can be extended. */
-  private volatile @Nullable AppliedEntry last;
 
   public LeaseRule(LeaseTimes times, long incarnation, Moment now) {
     this.times = times;
@@ -187,7 +160,6 @@ public class LeaseRule {
       return;
     }
     boolean releases = stamp.releases(term);
-    last = stamp.releaseTerm() == 0 ? new AppliedEntry(stamp, term, arrived) : null;
     if (stamp.incarnation() != incarnation) {
       long until = arrived + LeaseTimes.withMargin(stamp.leaseNanos());
       lease = Lease.foreign(releases ? 0 : Math.max(lease.foreignUntil(), until));
@@ -217,56 +189,12 @@ public class LeaseRule {
   }
 
   /**
-   * Returns the extension that this leader may ask for, or null if only an entry can renew its
-   * lease. The voters must be asked after {@code now}.
+   * Records an applied joint configuration. A leader of version 5 extends its lease through its
+   * voters, without an entry, so a new voter may have missed that.
    */
-  public @Nullable LeaseExtension extension(Moment now) {
-    var entry = last;
-    return entry != null
-            && entry.stamp.incarnation() == incarnation
-            && begin(now) != null
-            && now.monotonic() - entry.arrived < EXTENDED_LEASES_MAX * times.leaseNanos()
-        ? new LeaseExtension(entry.term, entry.stamp)
-        : null;
-  }
-
-  /** On a voter in the leader's term: waits for an extended lease, or returns false. */
-  public boolean grant(LeaseExtension extension, Moment now) {
-    long waitNanos = LeaseTimes.withMargin(extension.entry().leaseNanos());
-    if (!isLast(extension) || waitNanos > times.startWaitNanos()) {
-      return false;
-    }
-    waitUntil(now.monotonic() + waitNanos);
-    return true;
-  }
-
-  /**
-   * Records that every other voter has granted an extension. Returns false if it is obsolete.
-   *
-   * @param sent the time that was passed to {@link #extension}
-   */
-  public boolean extended(LeaseExtension extension, Moment sent) {
-    if (!isLast(extension)) {
-      return false;
-    }
-    lease = countFrom(lease, sent);
-    return true;
-  }
-
-  /** Records an applied joint configuration, whose new voters may have missed an extension. */
   public void votersChanging(Moment now) {
-    waitUntil(now.monotonic() + times.startWaitNanos());
-  }
-
-  /** Returns whether the extension is for the last entry with a lease that is applied here. */
-  protected boolean isLast(LeaseExtension extension) {
-    var entry = last;
-    return entry != null && entry.term == extension.term() && entry.stamp.equals(extension.entry());
-  }
-
-  /** Delays serving in any later term. */
-  private void waitUntil(long nanos) {
-    lease = lease.waitingUntil(Math.max(lease.foreignUntil(), nanos));
+    long until = now.monotonic() + times.startWaitNanos();
+    lease = lease.waitingUntil(Math.max(lease.foreignUntil(), until));
   }
 
   /**
@@ -278,14 +206,12 @@ public class LeaseRule {
     }
     incarnation = newIncarnation;
     sent.clear();
-    last = null;
     lease = Lease.foreign(Math.max(lease.foreignUntil(), now.monotonic() + times.startWaitNanos()));
   }
 
   /** Stops serving permanently. */
   public void closed() {
     closed = true;
-    last = null;
     lease = new Lease(0, Lease.NEVER, null, 0, Lease.NEVER, Lease.NEVER);
   }
 
@@ -327,7 +253,8 @@ public class LeaseRule {
    * The check after a read: whether its value was current at some moment since it arrived.
    *
    * @param began what {@link #begin} returned
-   * @param sequence {@link #nextSequence} when the read arrived
+   * @param sequence {@link #nextSequence} when the read arrived, or 0 if a majority has confirmed
+   *     the term since then
    */
   public boolean holds(Lease began, long sequence, Moment now) {
     var current = lease;

@@ -4,11 +4,11 @@ import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.history.History;
 import dev.stator.replication.ratis.history.HistoryGuard;
 import dev.stator.replication.ratis.history.HistoryMessages;
-import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.ProgressReport;
 import dev.stator.replication.ratis.message.ProgressRequest;
+import dev.stator.replication.ratis.message.TermQuery;
 import dev.stator.replication.transport.PeerServer;
 import java.io.IOException;
 import java.util.Collections;
@@ -141,9 +141,8 @@ final class PeerAnswers implements PeerServer.Service {
       case PeerCalls.HEARTBEATS ->
           CompletableFuture.completedFuture(
               BatchedHeartbeat.receive(server, HeartbeatBatch.decode(request)).toByteArray());
-      case PeerCalls.EXTEND_LEASES ->
-          CompletableFuture.completedFuture(
-              LeaseExtensions.answer(server, ExtensionBatch.decode(request)).toByteArray());
+      case PeerCalls.TERMS ->
+          CompletableFuture.completedFuture(VoterTerms.answer(server, TermQuery.decode(request)));
       case PeerCalls.LOG_REPORT -> {
         var header = RaftRpcRequestProto.parseFrom(request);
         var guard = VoteGuard.of(division(header));

@@ -4,15 +4,15 @@ import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
-import dev.stator.replication.ratis.leader.ExtensionSender;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
+import dev.stator.replication.ratis.leader.TermQuerySender;
 import dev.stator.replication.ratis.message.AppendRequest;
-import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.ratis.message.LogReport;
 import dev.stator.replication.ratis.message.ProgressReport;
 import dev.stator.replication.ratis.message.ProgressRequest;
+import dev.stator.replication.ratis.message.TermQuery;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.replication.transport.Lane;
 import dev.stator.replication.transport.LaneScheduler;
@@ -28,10 +28,13 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -55,9 +58,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends Raft's four calls as Ratis messages, batches of heartbeats and lease extensions, and
- * requests for a {@link LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers}
- * handles them. Ratis's client and admin APIs are not exposed.
+ * Sends Raft's four calls as Ratis messages, batches of heartbeats, queries for terms, and requests
+ * for a {@link LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers} handles them.
+ * Ratis's client and admin APIs are not exposed.
  */
 final class PeerCalls implements RaftServerRpc {
 
@@ -70,7 +73,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int LOG_REPORT = 6;
   static final int PROGRESS = 8;
   static final int HISTORY = 9;
-  static final int EXTEND_LEASES = 10;
+  static final int TERMS = 11; // Version 5 sends 10, to extend a lease.
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -82,10 +85,9 @@ final class PeerCalls implements RaftServerRpc {
   private final HeartbeatSender heartbeats;
   private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
   private final Executor parallelHeartbeats = new ControlExecutor("parallel-heartbeat");
-  private final ExecutorService extensionThreads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("lease-extension").factory());
-  private final ExtensionSender extensions =
-      new ExtensionSender(extensionThreads, this::sendExtensions);
+  private final ExecutorService queryThreads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("term-query").factory());
+  private final TermQuerySender terms = new TermQuerySender(this::queryTerms, System::nanoTime);
   private final AtomicLong callIds = new AtomicLong();
   private volatile @Nullable PeerServer port;
 
@@ -104,8 +106,8 @@ final class PeerCalls implements RaftServerRpc {
     return heartbeats;
   }
 
-  ExtensionSender extensions() {
-    return extensions;
+  TermQuerySender terms() {
+    return terms;
   }
 
   Executor parallelHeartbeats() {
@@ -262,10 +264,27 @@ final class PeerCalls implements RaftServerRpc {
     return BitSet.valueOf(client.call(address, HEARTBEATS, batch.encode(), meanwhile));
   }
 
-  private BitSet sendExtensions(String peerId, List<ExtensionBatch.Item> items) throws IOException {
-    var address = address(ByteString.copyFromUtf8(peerId));
-    var batch = new ExtensionBatch(server.getId().toString(), peerId, items);
-    return BitSet.valueOf(client.call(address, EXTEND_LEASES, batch.encode(), () -> {}));
+  /** Prefers the lane, which needs no thread to wait for the reply. */
+  private CompletableFuture<long[]> queryTerms(String peerId, List<UUID> groups) {
+    var reply = new CompletableFuture<byte[]>();
+    try {
+      var address = address(ByteString.copyFromUtf8(peerId));
+      byte[] query = new TermQuery(server.getId().toString(), peerId, groups).encode();
+      var lane = client.lanes().to(address);
+      if (lane == null || !lane.call(TERMS, query, Lane.Callback.completing(reply))) {
+        client.lanes().open(address);
+        queryThreads.execute(() -> {
+          try {
+            reply.complete(client.call(address, TERMS, query, () -> {}));
+          } catch (IOException | RuntimeException failed) {
+            reply.completeExceptionally(failed);
+          }
+        });
+      }
+    } catch (IOException | RejectedExecutionException failed) {
+      reply.completeExceptionally(failed);
+    }
+    return reply.thenApply(TermQuery::decodeReply);
   }
 
   private byte[] call(int kind, RaftRpcRequestProto header, MessageLite request, Runnable meanwhile)
@@ -288,7 +307,7 @@ final class PeerCalls implements RaftServerRpc {
 
   @Override
   public void close() throws IOException {
-    extensionThreads.shutdown();
+    queryThreads.shutdown();
     client.close();
     var listening = port;
     if (listening != null) {

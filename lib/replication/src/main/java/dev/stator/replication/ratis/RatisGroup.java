@@ -127,6 +127,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
+  public long voterTerm(String leader) {
+    return log.voterTerm(leader);
+  }
+
+  @Override
   public long servingTerm() {
     return replica.servingTerm();
   }

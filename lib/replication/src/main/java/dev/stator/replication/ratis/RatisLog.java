@@ -1,7 +1,6 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.leader.FollowerAcks;
@@ -17,12 +16,15 @@ import dev.stator.replication.replica.EntryLog.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -49,6 +51,7 @@ final class RatisLog implements EntryLog {
   private final PeerGate peers = new PeerGate();
   private final LogTimer timer = new LogTimer();
   private final FollowerAcks acks = new FollowerAcks();
+  private final VoterTerms terms;
   private final Object configurationLock = new Object();
   private final Duration electionTimeout;
   private final Candidacy candidacy;
@@ -73,6 +76,7 @@ final class RatisLog implements EntryLog {
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
     this.candidacy = new Candidacy(electionTimeout);
     this.group = group;
+    this.terms = new VoterTerms(server, group.getUuid(), () -> Objects.requireNonNull(division));
     this.calls = calls;
     this.executor = executor;
     this.memory = memory;
@@ -341,13 +345,24 @@ final class RatisLog implements EntryLog {
   }
 
   @Override
-  public void extendLease(LeaseExtension extension, Consumer<Boolean> granted) {
+  public boolean hasMajority(long term, Predicate<String> agrees) {
+    return role() == Role.LEADING && terms.hasMajority(term, agrees);
+  }
+
+  @Override
+  public List<String> otherVoters() {
+    return terms.otherVoters();
+  }
+
+  @Override
+  public void askTerm(String voter, LongConsumer answer) {
+    terms.ask(voter, answer);
+  }
+
+  /** See {@link dev.stator.replication.ReplicatedLog#voterTerm}. */
+  long voterTerm(String leader) {
     var known = division;
-    if (known == null || role() != Role.LEADING) {
-      granted.accept(false);
-    } else {
-      var _ = LeaseExtensions.ask(known, extension).thenAccept(granted);
-    }
+    return known == null ? 0 : VoterTerms.termFor(known, leader);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.SegmentFile;
 import dev.stator.replication.ratis.history.DirectoryState;
@@ -515,8 +514,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     replica.close();
   }
 
-  boolean grantLease(LeaseExtension extension) {
-    return replica.grantLease(extension);
+  LogPosition applied() {
+    return replica.applied();
   }
 
   boolean isFitToLead() {

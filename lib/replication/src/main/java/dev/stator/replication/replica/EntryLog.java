@@ -2,8 +2,9 @@ package dev.stator.replication.replica;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 
-import dev.stator.replication.lease.LeaseExtension;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +42,25 @@ public interface EntryLog {
   void append(long term, byte[] entry, Receipt receipt);
 
   /**
-   * Asks every other voter to call {@link Replica#grantLease}, if it is still in the extension's
-   * term. Does not block. {@code granted} is called at most once, on any thread. It gets true only
-   * if all have granted it, and this replica led that term with a committed configuration that was
-   * not joint.
+   * Whether this replica leads in {@code term} now, and forms a majority of its latest
+   * configuration with the other voters that agree. Does not block.
    */
-  default void extendLease(LeaseExtension extension, Consumer<Boolean> granted) {
-    granted.accept(false);
+  default boolean hasMajority(long term, Predicate<String> agrees) {
+    return false;
+  }
+
+  /** Returns the other voters, starting with those that are expected to answer first. */
+  default List<String> otherVoters() {
+    return List.of();
+  }
+
+  /**
+   * Asks for a voter's {@link dev.stator.replication.ReplicatedLog#voterTerm}, read after this
+   * call. Does not block. {@code answer} is called at most once, on any thread, and with 0 after a
+   * failure.
+   */
+  default void askTerm(String voter, LongConsumer answer) {
+    answer.accept(0);
   }
 
   /** Whether the process has memory for another large entry. */

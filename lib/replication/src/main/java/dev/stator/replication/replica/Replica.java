@@ -9,7 +9,6 @@ import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.lease.Lease;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.observe.EntryTimes;
@@ -60,7 +59,7 @@ public final class Replica<R> {
             context.linger(),
             () -> context.clock().get().monotonic(),
             this::send);
-    this.reads = new StrongReads(rule, log, context, commit, state::mayExtendLease);
+    this.reads = new StrongReads(rule, log, context, commit, state::mayConfirmReads);
   }
 
   /** See {@link ReplicatedState#isFitToLead}. */
@@ -120,14 +119,6 @@ public final class Replica<R> {
     return reads.read(read, deferred);
   }
 
-  /** On a voter that is in the extension's term: see {@link LeaseRule#grant}. Does not block. */
-  public boolean grantLease(LeaseExtension extension) {
-    var now = context.clock().get();
-    synchronized (rule) {
-      return rule.grant(extension, now);
-    }
-  }
-
   /** Returns the age of the oldest entry in flight, or 0. */
   public long pendingCommitNanos() {
     return commit.pendingNanos();
@@ -138,8 +129,7 @@ public final class Replica<R> {
   }
 
   /**
-   * Returns whether this replica leads and may answer. An idle leader's lease lapses, and the next
-   * read renews it.
+   * Returns whether this replica leads and may answer. It can have been deposed without knowing.
    */
   public boolean serving() {
     return servingTerm() != 0;

@@ -2,6 +2,7 @@ package dev.stator.replication.replica;
 
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.Reading;
+import dev.stator.replication.lease.Lease;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.replication.replica.EntryLog.Role;
 import java.util.ArrayList;
@@ -16,189 +17,264 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves strongly consistent reads under {@link LeaseRule}. With a valid lease, a read runs
- * immediately on the caller's thread, without a lock or a Raft round. Otherwise it waits for a
- * {@link LeaseRenewal}, shared by all waiting reads, and retries.
+ * Serves strongly consistent reads (INV-4). Thread-safe.
  *
- * <p>An entry that was sent after the read arrived confirms it even if the lease has expired by
- * then, as it has when commits are slow. A quorum read always needs such an entry.
+ * <p><b>The rule.</b> A read takes its value while this replica serves in term T ({@link
+ * LeaseRule#begin}, {@link LeaseRule#holds}). By default it is answered only if a majority of the
+ * voters, including this leader, was in term T at some time after the read's request arrived. No
+ * clock takes part in that decision. The evidence is any of these:
+ *
+ * <ul>
+ *   <li>a voter's term that the caller has read and sent along ({@link DeferredRead#termOf}). With
+ *       three voters that is a majority, and the read runs at once on the caller's thread;
+ *   <li>one of the {@link ConfirmationRounds} that began after the read arrived;
+ *   <li>an applied entry of T that was sent after the read arrived. A failed round sends one,
+ *       because nodes before version 6 do not report their terms.
+ * </ul>
+ *
+ * <p><b>Why it holds.</b> A voter raises its term before it votes, and terms never fall. So no
+ * voter of that majority had voted in a later term when the request arrived. Every election needs
+ * one of them, so no later leader existed. The value then has every write that was acknowledged or
+ * read before: this replica serves only after it has applied an entry of T, and so all earlier
+ * terms, and it applies its own writes before it acknowledges them. A split or merge lets another
+ * group acknowledge writes to a range, but takes effect only in the term of the leader's fence.
+ *
+ * <p><b>Changing voters.</b> The majority is that of this leader's latest configuration. The first
+ * later leader has every entry that this one commits, so it was elected with that configuration or
+ * the one before, and their majorities overlap. For that, a joint configuration needs a majority of
+ * both the old and the new voters. Learners elect nobody, and do not count. Of five voters, the
+ * leader and one other are not a majority, so such a read always needs a round.
+ *
+ * <p><b>Restricted votes.</b> A replica that has lost part of its files may have forgotten a later
+ * term. It reports no term until its restriction ends, and neither does one whose history conflicts
+ * with another. A replica that was deleted and created again has forgotten its terms too, and a
+ * deposed leader's request can give it an old one. So a voter reports only a term of which it has
+ * applied an entry. An old copy of a directory must be detected, as it must for Raft's commits.
+ *
+ * <p><b>Leases.</b> With {@code --reads lease}, an unexpired lease replaces the majority, and a
+ * read without one waits for an entry. Every replica waits for the leases of others, and reports
+ * its term, so each node's choice affects only its own reads.
  */
 final class StrongReads {
   /** Longer than any caller waits. The wait for an earlier lease is added. */
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
+  /** The thread that ends a round also receives the replies to appends. */
+  private static final int INLINE_READS_MAX = 16;
+
+  private static final long NO_ROUND = Long.MAX_VALUE;
+
   private final LeaseRule rule;
   private final EntryLog log;
   private final ReplicaContext context;
   private final GroupCommit<?> commit;
-  private final LeaseRenewal renewal;
-  private final Object lock = new Object();
+  private final BooleanSupplier mayConfirm;
+  private final ConfirmationRounds rounds;
+  private final boolean quorum;
   private final List<Waiter> waiters = new ArrayList<>();
   private volatile boolean closed;
 
   /**
-   * @param sequence the earliest entry that satisfies the read
+   * @param sequence the first entry that was sent after the read arrived
    * @param deadline in monotonic time
-   * @param woken completes with true when that is applied, or false if leadership may be lost
    */
-  private record Waiter(
-      DeferredRead<?> read, long sequence, long deadline, CompletableFuture<Boolean> woken) {}
+  private record Pending<T>(
+      DeferredRead<T> read, long sequence, long deadline, CompletableFuture<Reading<T>> answer) {}
 
-  private record Found<T>(T value) {}
+  /**
+   * @param round the first round that confirms the read
+   */
+  private record Waiter(Pending<?> pending, long round) {}
 
+  /**
+   * @param mayConfirm see {@link dev.stator.replication.ReplicatedState#mayConfirmReads}
+   */
   StrongReads(
       LeaseRule rule,
       EntryLog log,
       ReplicaContext context,
       GroupCommit<?> commit,
-      BooleanSupplier mayExtend) {
+      BooleanSupplier mayConfirm) {
     this.rule = rule;
     this.log = log;
     this.context = context;
     this.commit = commit;
-    this.renewal =
-        new LeaseRenewal(rule, log, context, commit, mayExtend, () -> wake(_ -> true, true));
+    this.mayConfirm = mayConfirm;
+    this.quorum = context.times().quorumReads();
+    this.rounds = new ConfirmationRounds(log, context, () -> rule.lease().term(), this::roundEnded);
   }
 
   <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
-    long arrived = rule.nextSequence();
-    if (!context.times().quorumReads()) {
+    long sequence = rule.nextSequence();
+    var began = begin();
+    if (began != null && (!quorum || isConfirmed(deferred, began.term()))) {
       try {
-        var found = attempt(read, arrived);
-        if (found != null) {
-          return CompletableFuture.completedFuture(new Reading.Value<>(found.value()));
+        var value = read.get();
+        if (rule.holds(began, quorum ? 0 : sequence, context.clock().get())) {
+          return CompletableFuture.completedFuture(new Reading.Value<>(value));
         }
       } catch (RuntimeException failure) {
         return CompletableFuture.failedFuture(failure);
       }
     }
     long deadline = now() + context.times().startWaitNanos() + WAIT_NANOS_MAX;
-    var answer = new CompletableFuture<Reading<T>>();
-    waitAndRead(deferred, arrived, deadline, answer);
-    return answer;
+    var pending = new Pending<>(deferred, sequence, deadline, new CompletableFuture<>());
+    await(pending);
+    return pending.answer;
   }
 
-  private <T> @Nullable Found<T> attempt(Supplier<T> read, long arrived) {
+  /** The check before a read. It also renews a lease that is about to expire. */
+  private @Nullable Lease begin() {
     var now = context.clock().get();
     var began = rule.begin(now);
-    if (began == null) {
-      return null;
+    if (began != null && rule.shouldRenew(began, now)) {
+      commit.sendEntryUnlessInFlight();
     }
-    boolean quorum = context.times().quorumReads();
-    if (!quorum && rule.shouldRenew(began, now)) {
-      renewal.start();
-    }
-    var value = read.get();
-    return rule.holds(began, arrived, context.clock().get()) ? new Found<>(value) : null;
+    return began;
   }
 
-  private <T> void waitAndRead(
-      DeferredRead<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
-    if (closed || now() >= deadline || read.isAbandoned()) {
-      answer.complete(new Reading.NotLeader<>(null));
+  /** Whether a majority is known to have been in {@code term} since the request arrived. */
+  private boolean isConfirmed(DeferredRead<?> read, long term) {
+    return read.confirmedTerm() == term
+        || (mayConfirm.getAsBoolean()
+            && log.hasMajority(term, voter -> read.termOf(voter) == term));
+  }
+
+  private void await(Pending<?> pending) {
+    if (closed || now() >= pending.deadline || pending.read.isAbandoned()) {
+      pending.answer.complete(new Reading.NotLeader<>(null));
       return;
     }
     if (log.role() == Role.FOLLOWING) {
-      answer.complete(new Reading.NotLeader<>(log.leader()));
+      refuse(pending);
       return;
     }
-    long waitNanos = waitNanos();
+    var lease = rule.lease();
+    long waitNanos = lease.term() == 0 ? 0 : lease.from() - now();
     if (waitNanos > 0) {
-      context
-          .timers()
-          .after(
-              waitNanos,
-              () -> context.executor().execute(() -> tryAgain(read, arrived, deadline, answer)));
+      context.timers().after(waitNanos, () -> context.executor().execute(() -> retry(pending, 0)));
       return;
     }
-    awaitRenewal(read, arrived, deadline)
-        .thenAcceptAsync(
-            applied -> {
-              if (applied) {
-                tryAgain(read, arrived, deadline, answer);
-              } else {
-                answer.complete(new Reading.NotLeader<>(log.leader()));
-              }
-            },
-            context.executor());
-  }
-
-  private <T> void tryAgain(
-      DeferredRead<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
-    try {
-      var found = attempt(() -> read.start().join(), arrived);
-      if (found != null) {
-        answer.complete(new Reading.Value<>(found.value()));
-      } else {
-        waitAndRead(read, arrived, deadline, answer);
-      }
-    } catch (CompletionException wrapped) {
-      if (wrapped.getCause() instanceof Error error) {
-        throw error;
-      }
-      answer.completeExceptionally(Objects.requireNonNullElse(wrapped.getCause(), wrapped));
-    } catch (RuntimeException failure) {
-      answer.completeExceptionally(failure);
+    boolean byRound =
+        quorum && mayConfirm.getAsBoolean() && rule.begin(context.clock().get()) != null;
+    var waiter = new Waiter(pending, byRound ? rounds.nextRound() : NO_ROUND);
+    synchronized (waiters) {
+      waiters.add(waiter);
+    }
+    if (byRound) {
+      rounds.request();
+    } else if (quorum) {
+      context.executor().execute(commit::sendEntry);
+    } else {
+      commit.sendEntryUnlessInFlight();
+    }
+    if (closed || log.role() == Role.FOLLOWING) {
+      failed();
     }
   }
 
   /**
-   * Returns the time until the previous leader's lease has expired, or 0 if reads are not waiting
-   * for that.
+   * @param confirmedTerm the term that a round has confirmed for this read, or 0
    */
-  private long waitNanos() {
-    var lease = rule.lease();
-    return lease.term() == 0 ? 0 : Math.max(0, lease.from() - now());
+  private <T> void retry(Pending<T> pending, long confirmedTerm) {
+    var began = begin();
+    boolean confirmed =
+        began != null
+            && (began.term() == confirmedTerm || began.lastSequence() >= pending.sequence);
+    if (began == null || (quorum && !confirmed)) {
+      await(pending);
+      return;
+    }
+    if (quorum) {
+      pending.read.confirmed(began.term());
+    }
+    start(pending.read)
+        .whenComplete((value, failure) -> {
+          if (failure != null) {
+            fail(pending, failure);
+          } else if (rule.holds(began, quorum ? 0 : pending.sequence, context.clock().get())) {
+            pending.answer.complete(new Reading.Value<>(value));
+          } else {
+            context.executor().execute(() -> await(pending));
+          }
+        });
+  }
+
+  private static <T> CompletableFuture<T> start(DeferredRead<T> read) {
+    try {
+      return read.start();
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
+    }
+  }
+
+  private void fail(Pending<?> pending, Throwable failure) {
+    var cause =
+        failure instanceof CompletionException
+            ? Objects.requireNonNullElse(failure.getCause(), failure)
+            : failure;
+    if (cause instanceof Error error) {
+      context
+          .executor()
+          .execute(() -> {
+            throw error;
+          }); // A future would hide it from the watchdog.
+    } else {
+      pending.answer.completeExceptionally(cause);
+    }
+  }
+
+  private void refuse(Pending<?> pending) {
+    pending.answer.complete(new Reading.NotLeader<>(log.leader()));
   }
 
   private long now() {
     return context.clock().get().monotonic();
   }
 
-  private CompletableFuture<Boolean> awaitRenewal(
-      DeferredRead<?> read, long arrived, long deadline) {
-    boolean quorum = context.times().quorumReads();
-    var woken = new CompletableFuture<Boolean>();
-    synchronized (lock) {
-      waiters.add(new Waiter(read, quorum ? arrived : 0, deadline, woken));
+  /** The first reads continue on this thread, which saves a thread switch for each. */
+  private void roundEnded(long round, long term) {
+    if (term == 0) {
+      context.executor().execute(commit::sendEntry);
+      return;
     }
-    if (quorum) {
-      commit.sendEntry();
-    } else {
-      renewal.start();
+    var confirmed = take(waiter -> waiter.round <= round);
+    int inline = Math.min(confirmed.size(), INLINE_READS_MAX);
+    var rest = confirmed.subList(inline, confirmed.size());
+    if (!rest.isEmpty()) {
+      context.executor().execute(() -> rest.forEach(pending -> retry(pending, term)));
     }
-    if (closed || log.role() == Role.FOLLOWING) {
-      failed();
-    }
-    return woken;
+    confirmed.subList(0, inline).forEach(pending -> retry(pending, term));
   }
 
   /** Called after the lease rule has recorded one of this replica's entries as applied. */
   void applied(long sequence) {
-    wake(waiter -> waiter.sequence() <= sequence, true);
+    for (var pending : take(waiter -> !quorum || waiter.pending.sequence <= sequence)) {
+      context.executor().execute(() -> retry(pending, 0));
+    }
   }
 
   /** Ends the reads that are abandoned or past their deadline. */
   void expire() {
     long now = now();
-    wake(waiter -> now >= waiter.deadline() || waiter.read().isAbandoned(), false);
-  }
-
-  private void wake(Predicate<Waiter> due, boolean applied) {
-    List<Waiter> ready;
-    synchronized (lock) {
-      if (waiters.isEmpty()) {
-        return;
-      }
-      ready = waiters.stream().filter(due).toList();
-      waiters.removeIf(due);
-    }
-    ready.forEach(waiter -> waiter.woken().complete(applied));
+    refuseAll(waiter -> now >= waiter.pending.deadline || waiter.pending.read.isAbandoned());
   }
 
   /** Called when one of this replica's entries was rejected or lost, or leadership was lost. */
   void failed() {
-    wake(_ -> true, false);
+    refuseAll(_ -> true);
+  }
+
+  private void refuseAll(Predicate<Waiter> due) {
+    take(due).forEach(pending -> context.executor().execute(() -> refuse(pending)));
+  }
+
+  private List<Pending<?>> take(Predicate<Waiter> due) {
+    var taken = new ArrayList<Pending<?>>();
+    synchronized (waiters) {
+      waiters.removeIf(waiter -> due.test(waiter) && taken.add(waiter.pending));
+    }
+    return taken;
   }
 
   /** Fails all waiting and future reads. */

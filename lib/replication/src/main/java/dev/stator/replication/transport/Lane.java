@@ -7,6 +7,7 @@ import java.net.ProtocolException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,23 @@ public final class Lane {
 
     /** Called ten times a second while the call lasts. Must neither block nor throw. */
     void meanwhile();
+
+    static Callback completing(CompletableFuture<byte[]> result) {
+      return new Callback() {
+        @Override
+        public void replied(byte[] reply) {
+          result.complete(reply);
+        }
+
+        @Override
+        public void failed(IOException cause) {
+          result.completeExceptionally(cause);
+        }
+
+        @Override
+        public void meanwhile() {}
+      };
+    }
   }
 
   private record Call(int kind, int bytes, long startedNanos, Callback callback) {}

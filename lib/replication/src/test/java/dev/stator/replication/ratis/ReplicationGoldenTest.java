@@ -1,15 +1,14 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
-import dev.stator.replication.lease.LeaseExtension;
 import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.ratis.message.AppendRequest;
-import dev.stator.replication.ratis.message.ExtensionBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.LogReport;
 import dev.stator.replication.ratis.message.ProgressReport;
 import dev.stator.replication.ratis.message.ProgressRequest;
+import dev.stator.replication.ratis.message.TermQuery;
 import dev.stator.replication.replica.EntryFrame;
 import dev.stator.testing.GoldenBytes;
 import java.io.IOException;
@@ -72,13 +71,13 @@ class ReplicationGoldenTest {
         LogReport::decode);
     checkProgressCall(golden);
     golden.check("kind of a history request", new byte[] {PeerCalls.HISTORY});
-    golden.check("kind of a batch of lease extensions", new byte[] {PeerCalls.EXTEND_LEASES});
-    var extension = new LeaseExtension(3, new LeaseStamp(4, 5, 6, 0));
+    golden.check("kind of a query for terms", new byte[] {PeerCalls.TERMS});
     golden.check(
-        "batch of lease extensions",
-        new ExtensionBatch("n1", "n2", List.of(new ExtensionBatch.Item(new UUID(1, 2), extension))),
-        ExtensionBatch::encode,
-        ExtensionBatch::decode);
+        "query for terms",
+        new TermQuery("n1", "n2", List.of(new UUID(1, 2))),
+        TermQuery::encode,
+        TermQuery::decode);
+    golden.check("reply with terms", TermQuery.encodeReply(new long[] {3, 0}));
     golden.verify();
   }
 

@@ -145,7 +145,7 @@ class StalledReplicaTest {
 
   @Test
   void aReadThatHadToWaitDoesNotBlockACarrierOfVirtualThreads() throws Exception {
-    cluster = new LoopbackCluster(dir, 1, /* quorumReads= */ true).startAll();
+    cluster = new LoopbackCluster(dir, 2, /* quorumReads= */ true).startWithStableLeader();
     var read = cluster.log(cluster.awaitServing()).read(() -> Thread.currentThread().isVirtual());
     assertEquals(new Reading.Value<>(false), Futures.get(read));
   }

@@ -1,6 +1,8 @@
 package dev.stator.rpc.node;
 
 import dev.stator.proto.item.NodeTimes;
+import dev.stator.proto.item.VoterTerm;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the queues between a router and a replica know about the caller of one call. A queue that
@@ -27,6 +29,13 @@ public interface CallContext extends NodeTimes.Listener {
   /** Returns the time from now within which the call must start, or 0 for no limit. */
   default int timeoutMillis() {
     return 0;
+  }
+
+  /**
+   * Returns the term of a replica in the caller's process, to confirm a strongly consistent read.
+   */
+  default @Nullable VoterTerm voterTerm() {
+    return null;
   }
 
   /** Whether the caller receives its replies fast enough for a large one to be added. */

@@ -30,6 +30,14 @@ public interface ItemExchange {
     return null;
   }
 
+  /**
+   * Returns the term with which the node's replica confirms a read at {@code leader}. Returns 0 if
+   * it has none, or the node does not live in this process. Never blocks.
+   */
+  default long voterTerm(long partitionId, String leader) {
+    return 0;
+  }
+
   /** Whether the node lives in this process, so that the caller can use {@link NodeTimer}. */
   default boolean isInProcess() {
     return true;

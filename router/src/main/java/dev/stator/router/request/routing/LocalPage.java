@@ -10,6 +10,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ReplyMeter;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.rpc.node.ItemExchange;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * cross the network (INV-4).
  *
  * <p>The call to the leader names the follower's {@link ReplicaVersion}. If the leader has the same
- * version and no fence, it answers Unchanged instead of the page. It checks that under its lease,
- * like any read. The follower then reads the page only if it still has exactly that version. The
+ * version and no fence, it answers Unchanged instead of the page. It checks that like any strongly
+ * consistent read. The follower then reads the page only if it still has exactly that version. The
  * page is therefore the one that the leader would have returned.
  *
  * <p>A follower that is <i>ahead</i> is not enough: it can apply an entry before its leader does,
@@ -67,7 +68,7 @@ record LocalPage(long partitionId, String node, ItemExchange exchange, ReplicaVe
     var attempts = new SentAttempts(client, new ReplyMeter(memory), startNanos, deadlineNanos);
     var call = new StorageCall.Range(partitionId, read, new VersionCheck(version, true));
     try {
-      var reply = attempts.send(exchange, node, call, /* urgent= */ false, null);
+      var reply = attempts.send(exchange, node, call, /* urgent= */ false, null, List.of());
       if (!await(client, reply, startNanos + client.attemptNanos())) {
         client.localPagesFromNanos.set(client.scheduler.nanoTime() + PAUSE_NANOS);
       } else if (reply.state() == Future.State.SUCCESS

@@ -2,6 +2,7 @@ package dev.stator.router.request.routing;
 
 import dev.stator.model.timing.SlowRequest;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.VoterTerm;
 import dev.stator.router.request.routing.exchange.ReplyMeter;
 import dev.stator.router.support.timing.Attempt;
 import dev.stator.rpc.node.CallContext;
@@ -22,6 +23,7 @@ final class SentAttempt extends Attempt
   private final boolean inProcess;
   private final long timeoutNanos;
   private final boolean urgent;
+  private final @Nullable VoterTerm voterTerm;
   private volatile boolean cancelled;
   private volatile boolean ended;
 
@@ -37,13 +39,15 @@ final class SentAttempt extends Attempt
       ReplyMeter replies,
       boolean inProcess,
       long timeoutNanos,
-      boolean urgent) {
+      boolean urgent,
+      @Nullable VoterTerm voterTerm) {
     super(partitionId, node, scheduler.nanoTime(), previous);
     this.scheduler = scheduler;
     this.replies = replies;
     this.inProcess = inProcess;
     this.timeoutNanos = timeoutNanos;
     this.urgent = urgent;
+    this.voterTerm = voterTerm;
   }
 
   /** Makes {@link #cancel} include the request's earlier attempts. */
@@ -77,6 +81,11 @@ final class SentAttempt extends Attempt
   @Override
   public boolean isUrgent() {
     return urgent;
+  }
+
+  @Override
+  public @Nullable VoterTerm voterTerm() {
+    return voterTerm;
   }
 
   @Override

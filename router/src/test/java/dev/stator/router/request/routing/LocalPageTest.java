@@ -14,11 +14,14 @@ import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageCall.VersionCheck;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.VoterTerm;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import io.prometheus.client.CollectorRegistry;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +110,21 @@ class LocalPageTest {
     var limited = client.limited(_ -> new RequestException(ErrorCode.THROTTLING, "over"));
     assertEquals(1, nodeThatReads(limited));
     assertEquals(List.of(new StorageCall.Limited(new StorageCall.Range(7, READ))), nodes.calls);
+  }
+
+  @Test
+  void eachCallToTheLeaderCarriesTheCurrentTermOfAnotherReplicaInThisProcess() {
+    nodes.answers("n1", pageOf(1));
+    nodes.answers("n3", pageOf(3));
+    nodes.voterTerms.put("n1", 9L);
+    nodeThatReads(client);
+    nodes.voterTerms.put("n2", 4L);
+    nodeThatReads(client);
+    nodes.voterTerms.put("n3", 5L);
+    nodeThatReads(client);
+    assertEquals(
+        Arrays.asList(null, new VoterTerm("n2", 4), new VoterTerm("n3", 5)),
+        nodes.contexts.stream().map(CallContext::voterTerm).toList());
   }
 
   private static int nodeThatReads(StorageClient client) {

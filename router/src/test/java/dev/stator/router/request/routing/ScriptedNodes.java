@@ -27,6 +27,7 @@ final class ScriptedNodes implements ItemExchanges {
   final List<StorageCall> calls = new CopyOnWriteArrayList<>();
   final List<CallContext> contexts = new CopyOnWriteArrayList<>();
   final Map<String, ReplicaVersion> followerVersions = new ConcurrentHashMap<>();
+  final Map<String, Long> voterTerms = new ConcurrentHashMap<>();
   private final Map<String, Function<StorageCall, CompletableFuture<StorageReply>>> behaviour =
       new ConcurrentHashMap<>();
 
@@ -74,6 +75,11 @@ final class ScriptedNodes implements ItemExchanges {
           @Override
           public @Nullable ReplicaVersion followerVersion(long partitionId) {
             return followerVersions.get(nodeId);
+          }
+
+          @Override
+          public long voterTerm(long partitionId, String leader) {
+            return voterTerms.getOrDefault(nodeId, 0L);
           }
 
           @Override

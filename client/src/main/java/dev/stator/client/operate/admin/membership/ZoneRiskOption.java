@@ -1,9 +1,8 @@
 package dev.stator.client.operate.admin.membership;
 
+import dev.stator.admin.AdminException;
 import dev.stator.client.Confirmation;
 import dev.stator.client.Terminals;
-import dev.stator.admin.AdminException;
-import dev.stator.client.CommandFailure;
 import picocli.CommandLine.Option;
 
 /** The confirmation of a change that lets one zone stop a partition or the control plane. */
@@ -24,8 +23,10 @@ public final class ZoneRiskOption {
     try {
       return change.request(accepted);
     } catch (AdminException e) {
-      if (!e.isZoneRisk() || !Terminals.isInteractive()) { throw e; }
-Confirmation.require("The change", "--accept-zone-risk", e.problem(), "accept");
+      if (!e.isZoneRisk() || !Terminals.isInteractive()) {
+        throw e;
+      }
+      Confirmation.require("The change", "--accept-zone-risk", e.problem(), "accept");
       return change.request(/* acceptZoneRisk= */ true);
     }
   }

@@ -1,11 +1,11 @@
 package dev.stator.client.operate.admin.recovery;
 
-import dev.stator.client.Confirmation;
 import dev.stator.admin.recovery.AffectedTransactions;
 import dev.stator.admin.recovery.RecoveryAdmin;
 import dev.stator.admin.recovery.RecoveryJson;
 import dev.stator.admin.recovery.RecoveryReport;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.Confirmation;
 import dev.stator.client.Guarded;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.model.recovery.RecoveryOptions;
@@ -246,7 +246,9 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private void confirm() {
-    if (!accepted) { Confirmation.require("The recovery", "--accept-data-loss", "", CONFIRMATION); }
+    if (!accepted) {
+      Confirmation.require("The recovery", "--accept-data-loss", "", CONFIRMATION);
+    }
   }
 
   private void say(String line) {

@@ -2,7 +2,9 @@ package dev.stator.replication.ratis.election;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -26,6 +28,30 @@ public record VotingRules<M>(List<M> current, List<M> previous) {
 
   private static List<RaftPeerId> ids(Collection<RaftPeer> peers) {
     return peers.stream().map(RaftPeer::getId).toList();
+  }
+
+  public <N> VotingRules<N> map(Function<M, N> id) {
+    return new VotingRules<>(current.stream().map(id).toList(), previous.stream().map(id).toList());
+  }
+
+  /** Returns the old and the new voters. */
+  public List<M> all() {
+    return previous.isEmpty()
+        ? current
+        : Stream.concat(current.stream(), previous.stream()).distinct().toList();
+  }
+
+  /** Whether a majority of the voters agrees, and during a change also one of the old voters. */
+  public boolean isMajority(Predicate<M> agrees) {
+    return isMajority(current, agrees) && (previous.isEmpty() || isMajority(previous, agrees));
+  }
+
+  private boolean isMajority(List<M> voters, Predicate<M> agrees) {
+    int agreeing = 0;
+    for (var voter : voters) {
+      agreeing += agrees.test(voter) ? 1 : 0;
+    }
+    return 2 * agreeing > voters.size();
   }
 
   /** Returns the voters that remain whether or not a change succeeds. */
@@ -84,6 +110,6 @@ public record VotingRules<M>(List<M> current, List<M> previous) {
    * departing voter could vote for nobody, and could not be elected itself.
    */
   public boolean maySendToDepartingVoter(Predicate<M> hasFsyncedEntry) {
-    return 2 * current.stream().filter(hasFsyncedEntry).count() > current.size();
+    return isMajority(current, hasFsyncedEntry);
   }
 }

@@ -18,9 +18,13 @@ public final class PeerGate {
    * follow it if its term were higher.
    */
   public void admit(RaftPeerId peer) throws IOException {
-    if (rejected.test(peer.toString())) {
+    if (!admits(peer.toString())) {
       throw new IOException("the replica on " + peer + " was abandoned by a recovery");
     }
+  }
+
+  public boolean admits(String peerId) {
+    return !rejected.test(peerId);
   }
 
   public void contactedByLeader() {

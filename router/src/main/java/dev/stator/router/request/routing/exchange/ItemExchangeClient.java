@@ -266,7 +266,11 @@ public final class ItemExchangeClient implements ItemExchange, AutoCloseable {
         to.pending.put(pending.number, pending);
         calls.add(
             new NumberedCall(
-                pending.number, call, pending.context.timeoutMillis(), pending.context.isUrgent()));
+                pending.number,
+                call,
+                pending.context.timeoutMillis(),
+                pending.context.isUrgent(),
+                pending.context.voterTerm()));
       }
     }
     var cancellations = new ArrayList<Long>();
