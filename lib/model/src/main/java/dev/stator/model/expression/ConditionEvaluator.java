@@ -3,52 +3,129 @@ package dev.stator.model.expression;
 import dev.stator.model.Bytes;
 import dev.stator.model.expression.Condition.Comparator;
 import dev.stator.model.item.DecimalNumber;
-import dev.stator.model.item.ItemReader;
-import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
-import dev.stator.model.item.ValueEquality;
 import dev.stator.model.item.ValueType;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates a condition on an encoded item, and decodes only the attributes that it names.
+ * Evaluates conditions on one encoded item, and decodes only the attributes that they name. Not
+ * thread-safe.
  *
  * <p>A condition is always true or false. An operand is absent if its attribute is absent, or if it
  * is the size of a type that has none. A comparison, function, BETWEEN or IN with an absent operand
  * or mismatched types is false. The exception is {@code <>}, which is always the negation of {@code
  * =}. Strings, numbers and binaries are ordered by their encoded bytes.
+ *
+ * <p>The time grows with the sum of the sizes of the item and the conditions, not with their
+ * product. Evaluation starts with {@link DirectComparisons}. If those exceed their limit, it starts
+ * again with {@link IndexedComparisons}, which give the same results.
  */
 public final class ConditionEvaluator {
-  private final Bytes item;
+  private static final int TERM_STEPS = 16;
 
-  private ConditionEvaluator(Bytes item) {
+  private final Bytes item;
+  private final List<Condition> conditions;
+  private final Paths originalPaths;
+  private Paths paths;
+  private Comparisons comparisons;
+  private long steps;
+
+  /**
+   * @param conditions all that {@link #holds(Condition)} will be called with
+   */
+  public ConditionEvaluator(List<Condition> conditions, Bytes item) {
     this.item = item;
+    this.conditions = conditions;
+    this.originalPaths = new Paths(item);
+    this.paths = originalPaths;
+    this.comparisons = new DirectComparisons(item);
   }
 
   /** Evaluates {@code condition} on {@code item}, which is null for an absent item. */
   public static boolean holds(Condition condition, @Nullable Bytes item) {
-    return new ConditionEvaluator(item == null ? Items.EMPTY : item).holds(condition);
+    return new ConditionEvaluator(List.of(condition), item == null ? Items.EMPTY : item)
+        .holds(condition);
   }
 
-  /** Returns the encoded value of an operand in an item, or null if it is absent. */
-  public static @Nullable Bytes valueIn(Operand operand, Bytes item) {
-    return new ConditionEvaluator(item).valueOf(operand);
+  /** Evaluates one of this evaluator's conditions. */
+  public boolean holds(Condition condition) {
+    try {
+      return test(condition);
+    } catch (DirectComparisons.LimitExceededException e) {
+      useIndexes();
+      return test(condition);
+    }
   }
 
-  private boolean holds(Condition condition) {
+  /** Returns the encoded value of an operand, or null if it is absent. */
+  public @Nullable Bytes value(Operand operand) {
+    // The indexed copy of the item has another order of map entries.
+    if (operand instanceof Operand.Attribute(var path)) {
+      return originalPaths.find(path);
+    }
+    try {
+      return valueOf(operand);
+    } catch (DirectComparisons.LimitExceededException e) {
+      useIndexes();
+      return valueOf(operand);
+    }
+  }
+
+  /**
+   * Returns an estimate of the work so far, in steps of about one byte that is examined. It can
+   * change between releases, so apply must not depend on it.
+   */
+  public long steps() {
+    return steps
+        + comparisons.steps()
+        + originalPaths.steps()
+        + (paths == originalPaths ? 0 : paths.steps());
+  }
+
+  private void useIndexes() {
+    var indexed = new IndexedComparisons(item);
+    steps += comparisons.steps();
+    comparisons = indexed;
+    paths = new Paths(indexed.item());
+    conditions.forEach(condition -> declareSearches(condition, indexed));
+  }
+
+  private void declareSearches(Condition condition, IndexedComparisons indexed) {
+    steps += TERM_STEPS;
+    switch (condition) {
+      case Condition.And(var left, var right) -> {
+        declareSearches(left, indexed);
+        declareSearches(right, indexed);
+      }
+      case Condition.Or(var left, var right) -> {
+        declareSearches(left, indexed);
+        declareSearches(right, indexed);
+      }
+      case Condition.Not(var negated) -> declareSearches(negated, indexed);
+      case Condition.Contains(var operand, var part) -> {
+        var whole = valueOf(operand);
+        var searched = searchedPart(whole, valueOf(part));
+        if (whole != null && searched != null) {
+          indexed.expect(whole, searched);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private boolean test(Condition condition) {
     return switch (condition) {
-      case Condition.And(var left, var right) -> holds(left) && holds(right);
-      case Condition.Or(var left, var right) -> holds(left) || holds(right);
-      case Condition.Not(var negated) -> !holds(negated);
+      case Condition.And(var left, var right) -> test(left) && test(right);
+      case Condition.Or(var left, var right) -> test(left) || test(right);
+      case Condition.Not(var negated) -> !test(negated);
       case Condition.Compare(var left, var comparator, var right) ->
           compare(valueOf(left), comparator, valueOf(right));
       case Condition.Between(var operand, var low, var high) ->
           between(valueOf(operand), low, high);
       case Condition.In(var operand, var candidates) -> in(valueOf(operand), candidates);
-      case Condition.AttributeExists(var path) -> Paths.find(path, item) != null;
-      case Condition.AttributeNotExists(var path) -> Paths.find(path, item) == null;
+      case Condition.AttributeExists(var path) -> exists(path);
+      case Condition.AttributeNotExists(var path) -> !exists(path);
       case Condition.AttributeType(var operand, var type) -> hasType(valueOf(operand), type);
       case Condition.BeginsWith(var operand, var prefix) ->
           beginsWith(valueOf(operand), valueOf(prefix));
@@ -56,48 +133,44 @@ public final class ConditionEvaluator {
     };
   }
 
+  private boolean exists(AttributePath path) {
+    steps += TERM_STEPS;
+    return paths.find(path) != null;
+  }
+
   /** The encoded value of an operand; null when it is absent. */
   private @Nullable Bytes valueOf(Operand operand) {
+    steps += TERM_STEPS;
     return switch (operand) {
-      case Operand.Attribute(var path) -> Paths.find(path, item);
+      case Operand.Attribute(var path) -> paths.find(path);
       case Operand.Literal(var value) -> value;
       case Operand.Size(var of) -> sizeOf(valueOf(of));
     };
   }
 
-  private static @Nullable Bytes sizeOf(@Nullable Bytes value) {
+  private @Nullable Bytes sizeOf(@Nullable Bytes value) {
     if (value == null) {
       return null;
     }
     return switch (Items.type(value)) {
-      case S -> number(utf16Length(scalar(value)));
-      case B -> number(scalar(value).length());
+      case S -> number(comparisons.utf16Length(Items.scalar(value)));
+      case B -> number(Items.scalarLength(value));
       case SS, NS, BS, L, M -> number(Items.elementCount(value));
       case N, BOOL, NULL -> null;
     };
   }
 
-  /** DynamoDB measures a string in UTF-16 code units, not in bytes or code points. */
-  private static int utf16Length(Bytes utf8) {
-    int length = 0;
-    for (int i = 0; i < utf8.length(); i++) {
-      int lead = utf8.get(i) & 0xff;
-      if (lead < 0x80 || lead >= 0xc0) {
-        length += lead >= 0xf0 ? 2 : 1;
-      }
-    }
-    return length;
-  }
-
   private static Bytes number(int value) {
-    return new ItemWriter().number(DecimalNumber.of(value)).take();
+    return DecimalNumber.of(value).toValue();
   }
 
-  private static boolean compare(
-      @Nullable Bytes left, Comparator comparator, @Nullable Bytes right) {
+  private boolean compare(@Nullable Bytes left, Comparator comparator, @Nullable Bytes right) {
+    if (left == null || right == null) {
+      return comparator == Comparator.NOT_EQUAL;
+    }
     return switch (comparator) {
-      case EQUAL -> equal(left, right);
-      case NOT_EQUAL -> !equal(left, right);
+      case EQUAL -> comparisons.equal(left, right);
+      case NOT_EQUAL -> !comparisons.equal(left, right);
       case LESS -> ordered(left, right) && order(left, right) < 0;
       case LESS_OR_EQUAL -> ordered(left, right) && order(left, right) <= 0;
       case GREATER -> ordered(left, right) && order(left, right) > 0;
@@ -105,26 +178,17 @@ public final class ConditionEvaluator {
     };
   }
 
-  private static boolean equal(@Nullable Bytes left, @Nullable Bytes right) {
-    return left != null && right != null && ValueEquality.sameValue(left, right);
-  }
-
   /** Whether both are strings, both numbers or both binaries. */
-  private static boolean ordered(@Nullable Bytes left, @Nullable Bytes right) {
-    return left != null
-        && right != null
-        && left.get(0) == right.get(0)
+  private static boolean ordered(Bytes left, Bytes right) {
+    return left.get(0) == right.get(0)
         && switch (Items.type(left)) {
           case S, N, B -> true;
           case BOOL, NULL, L, M, SS, NS, BS -> false;
         };
   }
 
-  private static int order(@Nullable Bytes left, @Nullable Bytes right) {
-    if (left == null || right == null) {
-      throw new IllegalStateException("Absent values have no order");
-    }
-    return scalar(left).compareTo(scalar(right));
+  private int order(Bytes left, Bytes right) {
+    return comparisons.order(Items.scalar(left), Items.scalar(right));
   }
 
   private boolean between(@Nullable Bytes value, Operand low, Operand high) {
@@ -137,7 +201,7 @@ public final class ConditionEvaluator {
       return false;
     }
     for (var candidate : candidates) {
-      if (equal(value, valueOf(candidate))) {
+      if (compare(value, Comparator.EQUAL, valueOf(candidate))) {
         return true;
       }
     }
@@ -148,74 +212,37 @@ public final class ConditionEvaluator {
     return value != null && Items.type(value).name().equals(type);
   }
 
-  private static boolean beginsWith(@Nullable Bytes value, @Nullable Bytes prefix) {
-    return value != null
-        && prefix != null
-        && value.get(0) == prefix.get(0)
-        && isText(value)
-        && scalar(value).startsWith(scalar(prefix));
-  }
-
-  private static boolean contains(@Nullable Bytes value, @Nullable Bytes part) {
-    if (value == null || part == null) {
+  private boolean beginsWith(@Nullable Bytes value, @Nullable Bytes prefix) {
+    if (value == null
+        || prefix == null
+        || value.get(0) != prefix.get(0)
+        || !Comparisons.isText(value)) {
       return false;
     }
-    return switch (Items.type(value)) {
-      case S, B -> value.get(0) == part.get(0) && containsRun(scalar(value), scalar(part));
-      case SS -> Items.type(part) == ValueType.S && hasElement(value, scalar(part));
-      case NS -> Items.type(part) == ValueType.N && hasElement(value, scalar(part));
-      case BS -> Items.type(part) == ValueType.B && hasElement(value, scalar(part));
-      case L -> hasEqual(value, part);
-      case N, BOOL, NULL, M -> false;
+    var start = Items.scalar(prefix);
+    return comparisons.commonLength(Items.scalar(value), start) == start.length();
+  }
+
+  private boolean contains(@Nullable Bytes whole, @Nullable Bytes part) {
+    var searched = searchedPart(whole, part);
+    return whole != null && searched != null && comparisons.contains(whole, searched);
+  }
+
+  /** Returns what {@link Comparisons#contains} looks for, or null if the types exclude a match. */
+  private static @Nullable Bytes searchedPart(@Nullable Bytes whole, @Nullable Bytes part) {
+    if (whole == null || part == null) {
+      return null;
+    }
+    return switch (Items.type(whole)) {
+      case S, SS -> contentOf(part, ValueType.S);
+      case B, BS -> contentOf(part, ValueType.B);
+      case NS -> contentOf(part, ValueType.N);
+      case L -> part;
+      case N, BOOL, NULL, M -> null;
     };
   }
 
-  private static boolean isText(Bytes value) {
-    return switch (Items.type(value)) {
-      case S, B -> true;
-      case N, BOOL, NULL, L, M, SS, NS, BS -> false;
-    };
-  }
-
-  private static boolean containsRun(Bytes whole, Bytes part) {
-    byte[] array = whole.array();
-    byte[] partArray = part.array();
-    int partFrom = part.arrayOffset();
-    int last = whole.arrayOffset() + whole.length() - part.length();
-    for (int at = whole.arrayOffset(); at <= last; at++) {
-      if (Arrays.equals(
-          array, at, at + part.length(), partArray, partFrom, partFrom + part.length())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean hasElement(Bytes set, Bytes element) {
-    var reader = new ItemReader(set);
-    for (int rest = reader.enter(); rest > 0; rest--) {
-      reader.readElement();
-      if (reader.contentEquals(element)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean hasEqual(Bytes list, Bytes value) {
-    var reader = new ItemReader(list);
-    for (int rest = reader.enter(); rest > 0; rest--) {
-      if (ValueEquality.sameValue(reader.readValue(), value)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The content of a value of type S, N or B. */
-  private static Bytes scalar(Bytes value) {
-    var reader = new ItemReader(value);
-    reader.readScalar();
-    return reader.content();
+  private static @Nullable Bytes contentOf(Bytes value, ValueType type) {
+    return Items.type(value) == type ? Items.scalar(value) : null;
   }
 }

@@ -4,23 +4,28 @@ import dev.stator.model.Bytes;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a projection to an encoded item. Enclosing maps and lists keep only the projected
- * elements, and lists are compacted in order. A map or list with no projected element is omitted.
+ * Applies a projection to an encoded item, in one pass. Enclosing maps and lists keep only the
+ * projected elements, and lists are compacted in order. A map or list with no projected element is
+ * omitted.
  */
 public final class ProjectionEvaluator {
-  private static final Boolean KEEP = true;
+  /** A map or list that the reader is in. One in a list has no name. */
+  private record Container(@Nullable Bytes name, boolean map) {}
 
-  private final PathTree<Boolean> tree = new PathTree<>();
+  private final PathTree<Boolean> tree;
   private final ItemWriter writer = new ItemWriter();
+
+  /** The innermost containers, which are not written until they have a projected element. */
+  private final List<Container> unwritten = new ArrayList<>();
 
   /** Creates an evaluator that one thread can reuse for many items. */
   public ProjectionEvaluator(Projection projection) {
-    for (var path : projection.paths()) {
-      tree.put(path, KEEP);
-    }
+    tree = projection.tree();
   }
 
   /**
@@ -34,94 +39,80 @@ public final class ProjectionEvaluator {
   public Bytes project(Bytes item) {
     var reader = new ItemReader(item);
     writer.beginItem();
-    copyNamed(reader, reader.enterItem(), tree, writer);
+    copyEntries(reader, reader.enterItem(), tree);
     return writer.endItem().take();
   }
 
-  private static void copyNamed(
-      ItemReader reader, int count, PathTree<Boolean> tree, ItemWriter writer) {
+  private void copyEntries(ItemReader reader, int count, PathTree<Boolean> branch) {
     for (int i = 0; i < count; i++) {
       reader.readName();
-      var name = reader.content();
-      var branch = tree.names().isEmpty() ? null : tree.names().get(name.utf8());
-      if (branch != null && reaches(reader, branch)) {
-        writer.name(name);
-        copy(reader, branch, writer);
-      } else {
+      var kept = branch.names().isEmpty() ? null : branch.names().get(reader.text());
+      if (kept == null) {
         reader.skip();
+      } else {
+        copy(reader, reader.content(), kept);
       }
     }
   }
 
-  /** Copies the part of the next value that {@code branch} selects, which must not be empty. */
-  private static void copy(ItemReader reader, PathTree<Boolean> branch, ItemWriter writer) {
+  private void copyElements(ItemReader reader, int count, PathTree<Boolean> branch) {
+    for (int i = 0; i < count; i++) {
+      var kept = branch.at(i);
+      if (kept == null) {
+        reader.skip();
+      } else {
+        copy(reader, null, kept);
+      }
+    }
+  }
+
+  /** Copies the part of the next value that {@code branch} selects, if there is one. */
+  private void copy(ItemReader reader, @Nullable Bytes name, PathTree<Boolean> branch) {
     if (branch.leaf() != null) {
-      writer.value(reader.readValue());
+      beginUnwritten();
+      writeName(name).value(reader.readValue());
     } else if (reader.type() == ValueType.M) {
-      writer.beginMap();
-      copyNamed(reader, reader.enter(), branch, writer);
-      writer.endMap();
-    } else {
-      writer.beginList();
-      int count = reader.enter();
-      for (int i = 0; i < count; i++) {
-        var kept = branch.at(i);
-        if (kept != null && reaches(reader, kept)) {
-          copy(reader, kept, writer);
-        } else {
-          reader.skip();
-        }
+      unwritten.add(new Container(name, true));
+      copyEntries(reader, reader.enter(), branch);
+      if (!discardUnwritten()) {
+        writer.endMap();
       }
-      writer.endList();
+    } else if (reader.type() == ValueType.L) {
+      unwritten.add(new Container(name, false));
+      copyElements(reader, reader.enter(), branch);
+      if (!discardUnwritten()) {
+        writer.endList();
+      }
+    } else {
+      reader.skip();
     }
   }
 
-  /**
-   * Whether a path of {@code branch} exists in the next value. The reader's position is unchanged.
-   */
-  private static boolean reaches(ItemReader reader, PathTree<Boolean> branch) {
-    if (branch.leaf() != null) {
-      return true;
+  private void beginUnwritten() {
+    if (unwritten.isEmpty()) {
+      return;
     }
-    int start = reader.position();
-    boolean reached =
-        switch (reader.type()) {
-          case M -> reachesNamed(reader, branch);
-          case L -> reachesElement(reader, branch);
-          case S, N, B, BOOL, NULL, SS, NS, BS -> false;
-        };
-    reader.seek(start);
-    return reached;
+    for (var container : unwritten) {
+      writeName(container.name);
+      if (container.map) {
+        writer.beginMap();
+      } else {
+        writer.beginList();
+      }
+    }
+    unwritten.clear();
   }
 
-  private static boolean reachesNamed(ItemReader reader, PathTree<Boolean> branch) {
-    if (branch.names().isEmpty()) {
+  /** Leaves the innermost container. Returns false if it was written, and so must be ended. */
+  private boolean discardUnwritten() {
+    if (unwritten.isEmpty()) {
       return false;
     }
-    for (int rest = reader.enter(); rest > 0; rest--) {
-      reader.readName();
-      if (reachesNext(reader, branch.names().get(reader.text()))) {
-        return true;
-      }
-    }
-    return false;
+    unwritten.removeLast();
+    return true;
   }
 
-  private static boolean reachesElement(ItemReader reader, PathTree<Boolean> branch) {
-    int count = reader.enter();
-    for (int i = 0; i < count; i++) {
-      if (reachesNext(reader, branch.at(i))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean reachesNext(ItemReader reader, @Nullable PathTree<Boolean> branch) {
-    if (branch != null && reaches(reader, branch)) {
-      return true;
-    }
-    reader.skip();
-    return false;
+  private ItemWriter writeName(@Nullable Bytes name) {
+    return name == null ? writer : writer.name(name);
   }
 }

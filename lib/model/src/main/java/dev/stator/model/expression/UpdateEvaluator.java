@@ -9,7 +9,6 @@ import dev.stator.model.expression.UpdateExpression.Value;
 import dev.stator.model.item.DecimalNumber;
 import dev.stator.model.item.ItemEdits;
 import dev.stator.model.item.ItemReader;
-import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
 import java.util.ArrayList;
@@ -37,11 +36,13 @@ public final class UpdateEvaluator {
   private static final long NEW_BYTES_MAX = 8L * Limits.ITEM_BYTES_MAX;
 
   private final Bytes item;
+  private final Paths paths;
   private final Form form;
   private long newBytes;
 
   private UpdateEvaluator(Bytes item, Form form) {
     this.item = item;
+    this.paths = new Paths(item);
     this.form = form;
   }
 
@@ -83,9 +84,8 @@ public final class UpdateEvaluator {
     return switch (action) {
       case Action.Set(var path, var value) -> assignment(partsOf(value));
       case Action.Remove(var path) -> Effect.GONE;
-      case Action.Add(var path, var value) -> new Effect(sum(Paths.find(path, item), value));
-      case Action.Delete(var path, var value) ->
-          new Effect(difference(Paths.find(path, item), value));
+      case Action.Add(var path, var value) -> new Effect(sum(paths.find(path), value));
+      case Action.Delete(var path, var value) -> new Effect(difference(paths.find(path), value));
     };
   }
 
@@ -97,13 +97,13 @@ public final class UpdateEvaluator {
       throw wrongType();
     }
     return switch (Items.type(old)) {
-      case N -> number(numberOf(old).plus(numberOf(added)));
+      case N -> numberOf(old).plus(numberOf(added)).toValue();
       case SS, NS, BS -> ItemEdits.union(old, added);
       case L -> {
         if (form != Form.ATTRIBUTE_UPDATES) {
           throw wrongType();
         }
-        yield concatenate(List.of(old, added));
+        yield ItemEdits.concatenate(List.of(old, added));
       }
       case S, B, BOOL, NULL, M -> throw wrongType();
     };
@@ -135,19 +135,20 @@ public final class UpdateEvaluator {
     if (newBytes > NEW_BYTES_MAX) {
       return Effect.GONE;
     }
-    return new Effect(parts.size() == 1 ? parts.getFirst() : concatenate(parts));
+    return new Effect(parts.size() == 1 ? parts.getFirst() : ItemEdits.concatenate(parts));
   }
 
   /** Returns the value, or the lists whose concatenation it is. */
   private List<Bytes> partsOf(Value value) {
     return switch (value) {
-      case Value.Attribute(var path) -> List.of(required(Paths.find(path, item)));
+      case Value.Attribute(var path) -> List.of(required(paths.find(path)));
       case Value.Literal(var literal) -> List.of(literal);
-      case Value.Plus(var left, var right) -> List.of(number(operand(left).plus(operand(right))));
-      case Value.Minus(var left, var right) -> List.of(number(operand(left).minus(operand(right))));
+      case Value.Plus(var left, var right) -> List.of(operand(left).plus(operand(right)).toValue());
+      case Value.Minus(var left, var right) ->
+          List.of(operand(left).minus(operand(right)).toValue());
       case Value.IfNotExists(var path, var otherwise) -> {
         var other = partsOf(otherwise); // always evaluated: its paths must exist
-        var present = Paths.find(path, item);
+        var present = paths.find(path);
         yield present == null ? other : List.of(present);
       }
       case Value.ListAppend(var head, var tail) -> {
@@ -186,27 +187,12 @@ public final class UpdateEvaluator {
     return reader.number();
   }
 
-  private static Bytes number(DecimalNumber number) {
-    return new ItemWriter().number(number).take();
-  }
-
-  private static Bytes concatenate(List<Bytes> lists) {
-    var writer = new ItemWriter().beginList();
-    for (var list : lists) {
-      var reader = new ItemReader(list);
-      for (int rest = reader.enter(); rest > 0; rest--) {
-        writer.value(reader.readValue());
-      }
-    }
-    return writer.endList().take();
-  }
-
   /** Checks that the path's parent exists, and that its type matches the last step. */
   private void checkPath(AttributePath path) {
     if (path.steps().size() == 1) {
       return;
     }
-    var parent = Paths.findParent(path, item);
+    var parent = paths.findParent(path);
     var fitting =
         switch (path.steps().getLast()) {
           case AttributePath.Name name -> ValueType.M;

@@ -1,6 +1,7 @@
 package dev.stator.model.item;
 
 import dev.stator.model.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Creates modified copies of encoded items and values. Unchanged parts are copied as bytes. */
@@ -47,6 +48,29 @@ public final class ItemEdits {
     if (!found && value != null) {
       writer.name(changed).value(value);
     }
+  }
+
+  /** Returns one list with the elements of several encoded lists. */
+  public static Bytes concatenate(List<Bytes> lists) {
+    int count = 0;
+    int elementBytes = 0;
+    var reader = new ItemReader();
+    for (var list : lists) {
+      count += reader.over(list).enter();
+      elementBytes += list.arrayOffset() + list.length() - reader.position();
+    }
+    int contentBytes = Varint.size(count) + elementBytes;
+    var joined = new byte[1 + Integer.BYTES + contentBytes];
+    joined[0] = ValueType.LIST;
+    Varint.putFixed32(contentBytes, joined, 1);
+    int end = Varint.write(count, joined, 1 + Integer.BYTES);
+    for (var list : lists) {
+      reader.over(list).enter();
+      int length = list.arrayOffset() + list.length() - reader.position();
+      System.arraycopy(list.array(), reader.position(), joined, end, length);
+      end += length;
+    }
+    return Bytes.wrap(joined);
   }
 
   /** The union of two sets of one type. */

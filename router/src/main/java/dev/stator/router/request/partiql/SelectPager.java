@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * items has been evaluated, before the filter. All accesses of the plan share these bounds.
  */
 public final class SelectPager {
-  private static final int SMALL_CONSTANTS_BYTES = 256;
+  private static final int SMALL_SELECT_LIST_WEIGHT = 256;
 
   private final Pipeline pipeline;
   private final RequestContext request;
@@ -57,13 +57,14 @@ public final class SelectPager {
         .read(startRow == null ? reads : after(startRow, reads));
   }
 
-  /** Every row repeats the constants of the select list, so large ones shorten the page. */
+  /** Every row repeats the select list, so large constants or many operands shorten the page. */
   private static int rowsMax(SelectPlan plan) {
     int constantBytes =
         plan.columns().row(new ItemWriter().beginItem().endItem().take(), false).length();
-    return constantBytes <= SMALL_CONSTANTS_BYTES
+    int weight = Math.max(constantBytes, plan.columns().operandsPerRow());
+    return weight <= SMALL_SELECT_LIST_WEIGHT
         ? Integer.MAX_VALUE
-        : Math.max(1, Limits.PAGE_BYTES_MAX / constantBytes);
+        : Math.max(1, Limits.PAGE_BYTES_MAX / weight);
   }
 
   private SelectPage read(List<DataPlan<?>> reads) {

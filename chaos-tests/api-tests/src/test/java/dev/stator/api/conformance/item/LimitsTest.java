@@ -6,6 +6,7 @@ import dev.stator.api.harness.RawAnswer;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
 import java.util.List;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
 /** The limits of items and expressions, from both sides. */
@@ -51,6 +52,21 @@ class LimitsTest {
             + ")','ExpressionAttributeValues':{':v':{'S':'"
             + "x".repeat(bytes)
             + "'}}");
+  }
+
+  @Test
+  void aTransactionMayRepeatACostlySearchInLargeItems() {
+    var values = "'a':{'S':'" + "0".repeat(266_000) + "'},'b':{'S':'" + "0".repeat(133_000) + "1'}";
+    var condition = "contains(a,b) OR ".repeat(149) + "attribute_exists(pk)";
+    var checks = new StringJoiner(",", "{'TransactItems':[", "]}");
+    for (int i = 0; i < 3; i++) {
+      var key = "'pk':{'S':'large" + i + "'}";
+      items.put("{" + key + "," + values + "}").is("{}");
+      checks.add(
+          "{'ConditionCheck':{'TableName':'%s','Key':{%s},'ConditionExpression':'%s'}}"
+              .formatted(items.table(), key, condition));
+    }
+    items.raw().call("TransactWriteItems", ItemCalls.json(checks.toString())).is("{}");
   }
 
   @Test

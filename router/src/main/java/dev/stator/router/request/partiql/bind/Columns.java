@@ -12,6 +12,7 @@ import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
 import dev.stator.router.request.partiql.syntax.Term;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,13 +31,15 @@ public final class Columns {
   private static final Bytes TRUE = new ItemWriter().bool(true).take();
   private static final Bytes FALSE = new ItemWriter().bool(false).take();
 
-  /** Computes a column from an encoded item. */
+  /** Computes a column. The columns of a row share an evaluator, and so its indexes. */
   private interface Column {
-    @Nullable Bytes valueIn(Bytes item);
+    @Nullable Bytes valueIn(ConditionEvaluator item);
   }
 
   private final Map<String, Column> columns = new LinkedHashMap<>();
   private final Set<String> attributes = new LinkedHashSet<>();
+  private final List<Condition> conditions = new ArrayList<>();
+  private int operands;
   private boolean topLevelOnly = true;
 
   private Columns() {}
@@ -113,12 +116,16 @@ public final class Columns {
         instanceof Operand.Attribute(var path)) {
       attributes.add(path.root());
     }
-    return item -> ConditionEvaluator.valueIn(operand, item);
+    operands++;
+    return item -> item.value(operand);
   }
 
   private Column truth(Condition condition) {
-    ConditionPaths.of(condition).forEach(path -> attributes.add(path.root()));
-    return item -> ConditionEvaluator.holds(condition, item) ? TRUE : FALSE;
+    var paths = ConditionPaths.of(condition);
+    paths.forEach(path -> attributes.add(path.root()));
+    operands += paths.size();
+    conditions.add(condition);
+    return item -> item.holds(condition) ? TRUE : FALSE;
   }
 
   private static Column arithmetic(Column left, boolean subtract, Column right) {
@@ -132,6 +139,11 @@ public final class Columns {
           ? null
           : ValueBinder.calculate(first, subtract, second);
     };
+  }
+
+  /** Returns about how many operands the router evaluates for each row of a query or scan. */
+  public int operandsPerRow() {
+    return topLevelOnly ? 0 : operands;
   }
 
   /** Returns the top-level attributes that the columns need, or null for the whole item. */
@@ -151,8 +163,9 @@ public final class Columns {
       return item;
     }
     var writer = new ItemWriter().beginItem();
+    var evaluator = new ConditionEvaluator(conditions, item);
     columns.forEach((name, column) -> {
-      var value = column.valueIn(item);
+      var value = column.valueIn(evaluator);
       if (value != null) {
         writer.name(name).value(value);
       }
