@@ -316,6 +316,10 @@ public final class LocalCluster implements AutoCloseable {
       if (missingKey != null) {
         return missingKey;
       }
+      String stuck = node.stuckApply();
+      if (stuck != null) {
+        return stuck;
+      }
     }
     var stopped = new HashSet<Long>();
     for (var node : nodes) {

@@ -14,6 +14,7 @@ import dev.stator.runtime.health.Finding;
 import dev.stator.storage.gsi.GsiFeature;
 import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.health.FirstContacts;
+import dev.stator.storage.health.StuckApply;
 import dev.stator.storage.planted.PlantedBug;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.ReplicaFaults;
@@ -103,7 +104,9 @@ public final class ReplicaReports {
   }
 
   List<Finding> findings() {
-    return firstContacts.findings();
+    var findings = new ArrayList<>(firstContacts.findings());
+    StuckApply.among(replicas).forEach(stuck -> findings.add(stuck.finding(node.nodeId())));
+    return findings;
   }
 
   private ClockReport clockReport() {

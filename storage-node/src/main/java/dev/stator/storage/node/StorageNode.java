@@ -64,6 +64,9 @@ public interface StorageNode extends AutoCloseable {
   /** Returns why it is not safe to restart another node yet, or null if this one has caught up. */
   @Nullable String notReadyBecause();
 
+  /** Returns which replica has been applying one log entry for too long, or null. */
+  @Nullable String stuckApply();
+
   /** Returns which key the node lacks although it is in use and not revoked, or null. */
   @Nullable String missingKey();
 

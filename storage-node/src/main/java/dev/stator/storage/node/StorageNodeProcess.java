@@ -43,6 +43,7 @@ import dev.stator.runtime.memory.MemoryUse;
 import dev.stator.storage.cachetail.TailPublisher;
 import dev.stator.storage.datatask.TaskRunner;
 import dev.stator.storage.encryption.EncryptingCodec;
+import dev.stator.storage.health.StuckApply;
 import dev.stator.storage.recovery.SurvivorPromoter;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.OrderTokens;
@@ -540,6 +541,10 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     if (node == null || registered.state() != Future.State.SUCCESS) {
       return "not registered with the control plane yet";
     }
+    String stuck = stuckApply();
+    if (stuck != null) {
+      return stuck;
+    }
     if (!node.replicas().reopened()) {
       return "opening its replicas";
     }
@@ -549,6 +554,17 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     String replicas = node.readiness().notReadyBecause(node.replicas().map());
     String missingKey = missingKey();
     return missingKey == null ? replicas : missingKey;
+  }
+
+  @Override
+  public @Nullable String stuckApply() {
+    var node = serving;
+    return node == null
+        ? null
+        : StuckApply.among(node.replicas()).stream()
+            .map(StuckApply::reason)
+            .findFirst()
+            .orElse(null);
   }
 
   @Override

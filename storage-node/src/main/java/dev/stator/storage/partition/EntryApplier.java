@@ -6,6 +6,7 @@ import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.LogPosition;
+import dev.stator.storage.partition.environment.ApplyMeter;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.RowFamilies;
@@ -30,6 +31,7 @@ final class EntryApplier {
   private final CommandTable commands;
   private final DigestHistory digests;
   private final KeylessReplay replay;
+  private final ApplyMeter meter;
   private int semanticsVersion;
   private RowFamilies families;
   private long lastJumpMillis;
@@ -39,7 +41,9 @@ final class EntryApplier {
       ReplicaEnvironment environment,
       PartitionCore core,
       DigestHistory digests,
-      KeylessReplay replay) {
+      KeylessReplay replay,
+      ApplyMeter meter) {
+    this.meter = meter;
     this.replay = replay;
     this.digests = digests;
     this.environment = environment;
@@ -187,6 +191,7 @@ final class EntryApplier {
     var outcomes = new ArrayList<Outcome>(declaredRows.length);
     for (int i = 0; i < declaredRows.length; i++) {
       var command = entryCommands.get(i);
+      meter.setCommand(command);
       entry.beginCommand(command, declaredRows[i]);
       outcomes.add(
           command.minSemanticsVersion() > entry.semanticsVersion()
@@ -194,6 +199,7 @@ final class EntryApplier {
               : commands.apply(command, entry));
       entry.endCommand();
     }
+    meter.setCommand(null);
     return outcomes;
   }
 

@@ -161,7 +161,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       copy.reset();
       var opened =
           new EntryApplier(
-              environment, new PartitionCore(store, features, reader), digests, replay);
+              environment, new PartitionCore(store, features, reader), digests, replay, meter);
       opened.open(parent, verifications);
       applier = opened;
       applied = store.position();
@@ -322,6 +322,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       reader.enterTerm(position.term());
       var decoded = new ArrayList<LogCommand>(commands.size());
       commands.forEach(command -> decoded.add(CommandCodec.decode(command)));
+      meter.beginEntry(decoded, startNanos);
       var current = applier();
       var start =
           new ApplyContext.Start(
@@ -337,6 +338,8 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     } catch (RuntimeException | Error e) {
       environment.onFault().accept(e);
       throw e;
+    } finally {
+      meter.endEntry();
     }
   }
 
