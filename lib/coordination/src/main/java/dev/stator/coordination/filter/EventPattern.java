@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.model.Bytes;
 import dev.stator.proto.json.JsonMappers;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,34 @@ public final class EventPattern {
     boolean startsWithMember(String name) {
       return path.startsWith(name)
           && (path.length() == name.length() || path.charAt(name.length()) == '.');
+    }
+  }
+
+  /** Clauses that must all match one value, and the result for the last value that was tried. */
+  private static final class Query {
+    final List<Clause> clauses;
+    boolean matched;
+
+    Query(List<Clause> clauses) {
+      this.clauses = clauses;
+    }
+  }
+
+  /** What must match inside an object's members: all queries, and one of each choice. */
+  private record Remainder(Collection<Query> queries, List<List<Remainder>> choices) {
+    boolean isMatched() {
+      boolean all = true;
+      for (var query : queries) {
+        all &= query.matched;
+      }
+      for (var choice : choices) {
+        boolean any = false;
+        for (var alternative : choice) {
+          any |= alternative.isMatched();
+        }
+        all &= any;
+      }
+      return all;
     }
   }
 
@@ -103,44 +133,81 @@ public final class EventPattern {
    * @param event well-formed JSON in UTF-8
    */
   public boolean matches(Bytes event) {
-    return matches(clauses, EventValue.of(event));
+    var query = new Query(clauses);
+    evaluate(List.of(query), EventValue.of(event));
+    return query.matched;
   }
 
-  /** Clauses that lead into the same list must match the same element of it. */
-  private static boolean matches(List<Clause> clauses, EventValue object) {
-    var members = object.members(name -> mentions(clauses, name));
-    var clausesByMember = new HashMap<@Nullable String, List<Clause>>();
+  /** Evaluates all queries together, so that alternatives do not parse an object again. */
+  private static void evaluate(List<Query> queries, EventValue object) {
+    var members = object.members(name -> anyMentions(queries, name));
+    var queriesByMember = new HashMap<@Nullable String, List<Query>>();
+    var remainders = new ArrayList<@Nullable Remainder>(queries.size());
+    for (var query : queries) {
+      remainders.add(testMembers(query.clauses, members, queriesByMember));
+    }
+    for (var inner : queriesByMember.entrySet()) {
+      var unmatched = inner.getValue();
+      members
+          .getOrDefault(inner.getKey(), EventValue.ABSENT)
+          .anyElement(element -> {
+            evaluate(unmatched, element);
+            unmatched.removeIf(query -> query.matched);
+            return unmatched.isEmpty();
+          });
+    }
+    for (int i = 0; i < queries.size(); i++) {
+      var remainder = remainders.get(i);
+      queries.get(i).matched = remainder != null && remainder.isMatched();
+    }
+  }
+
+  /**
+   * Tests the conditions on an object's own members, and returns null if one fails. Otherwise it
+   * adds a query for each member that the clauses lead into. Clauses that lead into the same list
+   * must match the same element of it.
+   */
+  private static @Nullable Remainder testMembers(
+      List<Clause> clauses,
+      Map<String, EventValue> members,
+      Map<@Nullable String, List<Query>> queriesByMember) {
+    var inner = new HashMap<@Nullable String, Query>();
     for (var clause : clauses) {
-      switch (clause) {
-        case Or(var alternatives) -> {
-          if (!matchesAny(alternatives, object)) {
-            return false;
-          }
-        }
-        case Field field -> {
-          var name = memberOf(field, members.keySet());
-          var inner = innerClauses(field, name);
-          if (!inner.isEmpty()) {
-            clausesByMember.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(inner);
-          } else if (field.conditions() != null
-              && !field.conditions().matches(members.getOrDefault(name, EventValue.ABSENT))) {
-            return false;
-          }
+      if (clause instanceof Field field) {
+        var name = memberOf(field, members.keySet());
+        var nested = innerClauses(field, name);
+        if (!nested.isEmpty()) {
+          inner.computeIfAbsent(name, _ -> new Query(new ArrayList<>())).clauses.addAll(nested);
+        } else if (field.conditions() != null
+            && !field.conditions().matches(members.getOrDefault(name, EventValue.ABSENT))) {
+          return null;
         }
       }
     }
-    for (var inner : clausesByMember.entrySet()) {
-      var member = members.getOrDefault(inner.getKey(), EventValue.ABSENT);
-      if (!member.anyElement(element -> matches(inner.getValue(), element))) {
-        return false;
+    var choices = new ArrayList<List<Remainder>>();
+    for (var clause : clauses) {
+      if (clause instanceof Or(var alternatives)) {
+        var possible = new ArrayList<Remainder>();
+        for (var alternative : alternatives) {
+          var remainder = testMembers(alternative, members, queriesByMember);
+          if (remainder != null) {
+            possible.add(remainder);
+          }
+        }
+        if (possible.isEmpty()) {
+          return null;
+        }
+        choices.add(possible);
       }
     }
-    return true;
+    inner.forEach(
+        (name, query) -> queriesByMember.computeIfAbsent(name, _ -> new ArrayList<>()).add(query));
+    return new Remainder(inner.values(), choices);
   }
 
-  private static boolean matchesAny(List<List<Clause>> alternatives, EventValue object) {
-    for (var alternative : alternatives) {
-      if (matches(alternative, object)) {
+  private static boolean anyMentions(List<Query> queries, String name) {
+    for (var query : queries) {
+      if (mentions(query.clauses, name)) {
         return true;
       }
     }
@@ -149,8 +216,19 @@ public final class EventPattern {
 
   private static boolean mentions(List<Clause> clauses, String name) {
     for (var clause : clauses) {
-      if (clause instanceof Field field && field.startsWithMember(name)) {
-        return true;
+      switch (clause) {
+        case Field field -> {
+          if (field.startsWithMember(name)) {
+            return true;
+          }
+        }
+        case Or(var alternatives) -> {
+          for (var alternative : alternatives) {
+            if (mentions(alternative, name)) {
+              return true;
+            }
+          }
+        }
       }
     }
     return false;
