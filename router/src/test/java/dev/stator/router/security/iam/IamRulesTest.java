@@ -15,6 +15,7 @@ import dev.stator.router.security.identity.store.IdentityDraft;
 import dev.stator.router.security.policy.PolicyKind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,22 @@ class IamRulesTest {
         "EntityAlreadyExists", iam.code("UpdateUser", "UserName=ann", "NewUserName=Admin"));
     iam.ok("UpdateUser", "UserName=Ann", "NewUserName=ann");
     assertEquals(List.of("admin", "ann"), iam.ok("ListUsers").all("UserName"));
+  }
+
+  @Test
+  void costlySimulationsShortenThePage() {
+    var costly = policy(allow("*", "arn:aws:dynamodb:*:*:*" + "a".repeat(1_000) + "b"));
+    var parameters = new ArrayList<>(List.of("PolicyInputList.member.1=" + costly));
+    parameters.add("ResourceArns.member.1=arn:aws:dynamodb:r:1:" + "a".repeat(2_000));
+    for (int i = 1; i <= 60; i++) {
+      parameters.add("ActionNames.member." + i + "=dynamodb:GetItem");
+    }
+    var first = iam.ok("SimulateCustomPolicy", parameters.toArray(String[]::new));
+    parameters.add("Marker=" + first.one("Marker"));
+    var second = iam.ok("SimulateCustomPolicy", parameters.toArray(String[]::new));
+
+    assertEquals("false", second.one("IsTruncated"));
+    assertEquals(60, first.all("EvalDecision").size() + second.all("EvalDecision").size());
   }
 
   @Test

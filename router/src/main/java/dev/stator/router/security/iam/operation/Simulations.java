@@ -23,17 +23,26 @@ import dev.stator.router.security.policy.PolicyPrincipal;
 import dev.stator.router.security.policy.PolicySet;
 import dev.stator.router.security.policy.condition.ConditionContext;
 import dev.stator.router.security.policy.condition.ConditionKey;
+import dev.stator.router.security.policy.condition.EvaluationBudget;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates identity-based policies for given actions, resources and condition keys. */
 final class Simulations {
   private static final int CASES_MAX = 1000;
+
+  /**
+   * Ends a page early. Each case has the budget of a real request, so that its result is the same.
+   */
+  private static final long STEPS_MAX = 50_000_000;
+
   private static final Parameter SOURCE_ARN =
       Parameter.text("PolicySourceArn", 20, 2048, "[!-~]+").asRequired();
   private static final String[] KEY_TYPES =
@@ -107,7 +116,8 @@ final class Simulations {
       IamCall call, List<NamedPolicy> stored, Map<String, List<String>> defaultKeys) {
     var form = call.form();
     var policies = new ArrayList<>(stored);
-    for (String json : form.strings("PolicyInputList")) {
+    var inputs = form.strings("PolicyInputList");
+    for (String json : inputs) {
       var source = "PolicyInputList." + (policies.size() - stored.size() + 1);
       policies.add(
           new NamedPolicy(source, PolicyDocument.checked(json, PolicyKind.IDENTITY).policy()));
@@ -116,14 +126,29 @@ final class Simulations {
     var context = context(form).orElse(ConditionContext.of(defaultKeys));
     // Identity-based policies have no Principal element, so the caller does not matter.
     var caller = new PolicyPrincipal(call.image().account(), "", null, "");
-    ListPage.of(form, cases(form), each -> String.format(Locale.ROOT, "%04d", each.index()))
-        .write(
-            call.out(),
-            "EvaluationResults",
-            (out, each) -> {
-              var request = new AccessRequest(each.action(), each.resource(), caller, context);
-              write(out, each, PolicyEvaluator.decide(request, set));
-            });
+    long inputChars = inputs.stream().mapToLong(String::length).sum();
+    var page = ListPage.of(form, cases(form), Simulations::sortKey);
+    var results = new LinkedHashMap<Case, AccessDecision>();
+    long steps = 0;
+    for (var each : page.items()) {
+      if (steps > STEPS_MAX) {
+        page = new ListPage<>(List.copyOf(results.keySet()), sortKey(each));
+        break;
+      }
+      var request = new AccessRequest(each.action(), each.resource(), caller, context);
+      var budget = new EvaluationBudget();
+      results.put(each, PolicyEvaluator.decide(request, set, budget));
+      // The budget omits actions, because real ones are short.
+      steps += budget.usedSteps() + inputChars * each.action().length() / 8;
+    }
+    page.write(
+        call.out(),
+        "EvaluationResults",
+        (out, each) -> write(out, each, Objects.requireNonNull(results.get(each))));
+  }
+
+  private static String sortKey(Case simulated) {
+    return String.format(Locale.ROOT, "%04d", simulated.index());
   }
 
   private static ConditionContext context(Form form) {

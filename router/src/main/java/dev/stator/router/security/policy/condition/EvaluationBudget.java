@@ -28,6 +28,11 @@ public final class EvaluationBudget {
     }
   }
 
+  /** Returns how many steps the budget lacks to be full. */
+  public long usedSteps() {
+    return STEPS_MAX - remaining;
+  }
+
   /** Starts a check. Returns a context with the same values, whose steps use this budget. */
   public ConditionContext meter(ConditionContext context) {
     remaining = Math.min(STEPS_MAX, remaining + STEPS_PER_CHECK);
