@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * or 1 MB ({@link dev.stator.model.capacity.Limits#PAGE_BYTES_MAX} of {@link
  * dev.stator.model.item.PageWeight}). The item that crosses 1 MB is therefore included, and a page
  * that reaches a limit has a LastEvaluatedKey even if nothing follows. Items that the filter drops
- * also count.
+ * also count, and a costly filter adds weight ({@link PageFilter}).
  *
  * @param tableId the table
  * @param range row keys within one slice

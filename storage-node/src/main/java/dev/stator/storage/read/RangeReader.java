@@ -2,7 +2,6 @@ package dev.stator.storage.read;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.CapacityUnits;
-import dev.stator.model.expression.ConditionEvaluator;
 import dev.stator.model.expression.ProjectionEvaluator;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
@@ -10,6 +9,7 @@ import dev.stator.model.key.ItemOrder;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.TableSchema;
+import dev.stator.proto.item.PageFilter;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
 import dev.stator.storage.row.RowFormat;
@@ -62,6 +62,7 @@ public final class RangeReader {
   private final @Nullable ItemOrder order;
 
   private final StepWeight weight;
+  private final PageFilter filter;
   private final @Nullable ProjectionEvaluator projection;
   private final List<Bytes> items = new ArrayList<>();
   private int count;
@@ -74,6 +75,7 @@ public final class RangeReader {
 
   public RangeReader(RangeRead read, RangeRows source, StepLimits limits) {
     this.read = read;
+    this.filter = new PageFilter(read.filter());
     this.projection = read.projection() == null ? null : new ProjectionEvaluator(read.projection());
     this.source = source;
     this.limits = limits;
@@ -158,7 +160,9 @@ public final class RangeReader {
   private void evaluate(Bytes item) {
     scanned++;
     lastItem = item;
-    if (read.filter() != null && !ConditionEvaluator.holds(read.filter(), item)) {
+    boolean accepted = filter.accepts(item);
+    weight.addBytes(filter.extraWeight());
+    if (!accepted) {
       return;
     }
     count++;

@@ -36,11 +36,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,32 @@ class RangeReadTest {
         assertEquals(expected(read, rows), partitions.read(read, random), read.toString());
       }
     }
+  }
+
+  @Test
+  void onlyACostlyFilterEndsAPageEarly() throws Exception {
+    try (var resources = StoreResources.open(32 << 20, 16 << 20);
+        var replica = TestReplica.make(folder.resolve("a"), resources)) {
+      replica.apply(Commands.command(new LogCommand.SetTable(MUSIC)));
+      replica.apply(
+          IntStream.range(0, 100).mapToObj(i -> put(item("k", i, 1))).toArray(ByteBuffer[]::new));
+      var read = everything().with(WHOLE_TABLE, Integer.MAX_VALUE, 2_000);
+      var plain = Objects.requireNonNull(stretch(replica, read, LONG));
+
+      var ordinary = Objects.requireNonNull(stretch(replica, read.withFilter(in(300)), LONG));
+      assertEquals(plain.lastKey(), ordinary.lastKey());
+
+      var costly = Objects.requireNonNull(stretch(replica, read.withFilter(in(8_000)), LONG));
+      assertTrue(costly.scanned() * 10 < plain.scanned(), costly::toString);
+      assertTrue(costly.more());
+      assertNull(read.behind(costly));
+    }
+  }
+
+  private static Condition in(int candidates) {
+    Operand other = new Operand.Literal(new ItemWriter().string("other").take());
+    return new Condition.In(
+        new Operand.Attribute(path("p")), Collections.nCopies(candidates, other));
   }
 
   @Test

@@ -2,7 +2,6 @@ package dev.stator.router.request.lag;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.CapacityUnits;
-import dev.stator.model.expression.ConditionEvaluator;
 import dev.stator.model.expression.ProjectionEvaluator;
 import dev.stator.model.index.IndexRow;
 import dev.stator.model.index.SecondaryIndex;
@@ -13,6 +12,7 @@ import dev.stator.model.key.ItemCollection;
 import dev.stator.model.key.ItemOrder;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
+import dev.stator.proto.item.PageFilter;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
 import dev.stator.router.support.memory.RequestMemory;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class LaggingRangeRead {
   private final ItemOrder order;
   private final RangeRead read;
+  private final PageFilter filter;
   private final Map<Bytes, ItemHistory.Entry> changed;
   private final RequestMemory memory;
   private final @Nullable SecondaryIndex index;
@@ -55,6 +56,7 @@ public final class LaggingRangeRead {
       RequestMemory memory) {
     this.order = order;
     this.read = read;
+    this.filter = new PageFilter(read.filter());
     this.changed = changed;
     this.memory = memory;
     this.index = order.index() == null ? null : new SecondaryIndex(order);
@@ -135,7 +137,9 @@ public final class LaggingRangeRead {
     weight += PageWeight.of(row.item(), row.size(), sortKey) + fetched;
     lastItem = item;
     var visible = read.fetches() ? item : row.item();
-    if (read.filter() != null && !ConditionEvaluator.holds(read.filter(), visible)) {
+    boolean accepted = filter.accepts(visible);
+    weight += filter.extraWeight();
+    if (!accepted) {
       return;
     }
     count++;

@@ -35,12 +35,17 @@ final class RangeWalk {
     }
     var all = ask(read, RetryLoop.Purpose.REQUEST);
     var rest = read.behind(all);
-    while (rest != null) {
+    while (rest != null && !isOverdue(all)) {
       var next = ask(rest, RetryLoop.Purpose.CONTINUATION);
       all = all.and(next);
       rest = rest.behind(next);
     }
     return all;
+  }
+
+  /** After the deadline, the page ends as soon as it has a key from which the client can go on. */
+  private boolean isOverdue(RangePage page) {
+    return page.lastKey() != null && client.scheduler.nanoTime() - deadlineNanos >= 0;
   }
 
   private RangePage ask(RangeRead read, RetryLoop.Purpose purpose) {

@@ -18,6 +18,8 @@ public final class RequestPermit implements AutoCloseable {
   /** Looking at the socket takes time, so a fast request does it only under overload. */
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  private static final long LONG_READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final RouterAdmission admission;
   private final BooleanSupplier closedByClient;
   private final BooleanSupplier closeSeen;
@@ -25,6 +27,8 @@ public final class RequestPermit implements AutoCloseable {
   private final RequestTimeline timeline;
   private AdmissionController.@Nullable Ticket ticket;
   private long checkedNanos;
+  private long firstReadNanos;
+  private boolean hasRead;
   private boolean abandoned;
   private boolean closed;
   private boolean resubmitted;
@@ -140,6 +144,19 @@ public final class RequestPermit implements AutoCloseable {
    */
   public boolean isAbandoned() {
     return !checkBlocks && isUnderLoad() && hasClientLeft(closeSeen);
+  }
+
+  /**
+   * Notes the start of a read from storage, and returns whether it should be made. A request that
+   * has been reading for a second stops when its client has left, even on an idle router.
+   */
+  public synchronized boolean beginRead() {
+    long nowNanos = admission.nanoClock.getAsLong();
+    if (!hasRead) {
+      hasRead = true;
+      firstReadNanos = nowNanos;
+    }
+    return checkBlocks || nowNanos - firstReadNanos < LONG_READ_NANOS || !hasClientLeft(closeSeen);
   }
 
   /** Whether requests wait for admission, or some were throttled recently. */
