@@ -43,7 +43,7 @@ public record LogCommand(
   /** The size of the largest command that the log accepts. */
   public static final int BYTES_MAX = 1 << 20;
 
-  /** The {@link #entryItemBytesMax} that routers set. It bounds the memory that apply needs. */
+  /** The {@link #entryItemBytesMax} that routers set. It bounds the memory and time of apply. */
   public static final int ENTRY_ITEM_BYTES_MAX = 4 << 20;
 
   /** A command without record IDs. */

@@ -2,13 +2,17 @@ package dev.stator.storage.partition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.write.EvaluationCost;
+import dev.stator.model.write.ItemWrite;
+import dev.stator.storage.row.RowFormat.Row;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the item bytes that one entry reads and writes, and so the memory of apply. An item that
- * does not fit is skipped with {@link Refusals#ENTRY_FULL}, and is proposed again.
+ * Limits the item bytes that one entry reads and writes, and so the memory and time of apply. An
+ * item that does not fit is skipped with {@link Refusals#ENTRY_FULL}, and is proposed again.
  *
  * <p>From {@link KeylessReplay#SINCE_VERSION}, each slice of a table has a budget of its own, so
  * that the size of one table's items never decides which writes of another are skipped:
@@ -21,8 +25,14 @@ import java.util.Map;
  * </ul>
  *
  * <p>In earlier versions, all items count as those of the first slice.
+ *
+ * <p>Evaluation is linear in the item, but a long expression has a larger factor. From {@link
+ * #EVALUATION_SINCE_VERSION}, its {@link EvaluationCost} counts too, and so does the item of a
+ * rejected write.
  */
 public final class ItemBudget {
+  private static final int EVALUATION_SINCE_VERSION = 6;
+
   private static final class Usage {
     long bytes;
 
@@ -31,6 +41,7 @@ public final class ItemBudget {
   }
 
   private final boolean bySlice;
+  private final boolean countsEvaluation;
   private final Usage first = new Usage();
   private final Map<Integer, Usage> slices = new HashMap<>();
   private int sharingSlices;
@@ -38,6 +49,7 @@ public final class ItemBudget {
 
   ItemBudget(int semanticsVersion) {
     this.bySlice = semanticsVersion >= KeylessReplay.SINCE_VERSION;
+    this.countsEvaluation = semanticsVersion >= EVALUATION_SINCE_VERSION;
   }
 
   /** Declares the rows of a command that has a limit, before the first command is applied. */
@@ -85,6 +97,18 @@ public final class ItemBudget {
     }
     charge(key, bytes);
     return true;
+  }
+
+  /** Returns the bytes to charge for a write's expressions, besides those of its item. */
+  public long evaluationBytes(ItemWrite write, @Nullable Row before) {
+    return countsEvaluation && before != null ? EvaluationCost.of(write, before.size()) : 0;
+  }
+
+  /** Charges the item that a write has read before it was rejected. */
+  void chargeRejected(Bytes key, long bytes) {
+    if (countsEvaluation) {
+      charge(key, bytes);
+    }
   }
 
   private long share() {

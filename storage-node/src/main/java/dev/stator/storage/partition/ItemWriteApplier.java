@@ -1,13 +1,16 @@
 package dev.stator.storage.partition;
 
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.Decision;
 import dev.stator.model.write.ItemDecider;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.storage.row.RowFormat.Row;
 import dev.stator.storage.table.PartitionTables;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a client's write of one item: decides it against the current row, and commits the result
@@ -69,9 +72,25 @@ public final class ItemWriteApplier {
       return Refusals.TABLE_INACCESSIBLE;
     }
     var before = entry.row(key);
-    if (before != null && !entry.budget().admits(key, before.size())) {
+    if (before == null) {
+      return decide(write, table, null, entry);
+    }
+    var budget = entry.budget();
+    long evaluationBytes = budget.evaluationBytes(write, before);
+    if (!budget.admits(key, before.size() + evaluationBytes)) {
       return Refusals.ENTRY_FULL;
     }
+    budget.charge(key, evaluationBytes);
+    var outcome = decide(write, table, before, entry);
+    if (outcome instanceof Outcome.Rejected) {
+      budget.chargeRejected(key, before.size());
+    }
+    return outcome;
+  }
+
+  private Outcome decide(
+      ItemWrite write, TableSchema table, @Nullable Row before, ApplyContext entry) {
+    var key = write.rowKey();
     var item = before == null ? null : before.item();
     return switch (ItemDecider.decide(table, write, item)) {
       case Decision.Put(var after) ->

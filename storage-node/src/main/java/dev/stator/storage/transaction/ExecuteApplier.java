@@ -63,15 +63,17 @@ final class ExecuteApplier {
     private final Map<Bytes, Long> collectionGrowth = new HashMap<>();
     private long itemBytes;
 
+    /** All items are charged to one slice, so the command always fits at the start of an entry. */
+    private final Bytes firstKey;
+
     Execution(TransactionCommand.Execute execute, ApplyContext entry) {
       this.execute = execute;
       this.entry = entry;
+      this.firstKey =
+          execute.writes().isEmpty() ? Bytes.EMPTY : execute.writes().getFirst().rowKey();
     }
 
     Outcome run(long bytesMax) {
-      // All items are charged to one slice, so the command always fits at the start of an entry.
-      var firstKey =
-          execute.writes().isEmpty() ? Bytes.EMPTY : execute.writes().getFirst().rowKey();
       if (entry.budget().isFull(firstKey)) {
         return Refusals.ENTRY_FULL;
       }
@@ -92,12 +94,17 @@ final class ExecuteApplier {
     /** Writes nothing. Returns false if an item is in another partition or exceeds the limit. */
     private boolean evaluateAll(long bytesMax) {
       for (var write : execute.writes()) {
-        if (!entry.range().contains(write.rowKey()) || itemBytes >= bytesMax) {
+        if (!entry.range().contains(write.rowKey()) || itemBytes >= bytesMax || !fitsEntry()) {
           return false;
         }
         outcomes.add(evaluate(write));
       }
       return true;
+    }
+
+    /** Once this is false, the whole command is skipped, so evaluating more would be wasted. */
+    private boolean fitsEntry() {
+      return entry.budget().admits(firstKey, itemBytes);
     }
 
     private Outcome evaluate(ItemWrite write) {
@@ -107,7 +114,10 @@ final class ExecuteApplier {
       }
       var table = participant.tableOf(write);
       var before = entry.row(write.rowKey());
-      itemBytes += before == null ? 0 : before.size();
+      itemBytes += Participant.bytesToEvaluate(write, before, entry);
+      if (!fitsEntry()) {
+        return Refusals.ENTRY_FULL;
+      }
       return Participant.decide(
           table,
           write,

@@ -113,7 +113,7 @@ final class Participant {
       return Refusals.TOO_MANY_LOCKS;
     }
     var before = entry.row(key);
-    if (!entry.budget().tryCharge(key, before == null ? 0 : before.size())) {
+    if (!entry.budget().tryCharge(key, bytesToEvaluate(write, before, entry))) {
       return Refusals.ENTRY_FULL;
     }
     if (holder != null) {
@@ -125,6 +125,11 @@ final class Participant {
         before,
         entry,
         (effect, item) -> lock(prepare, table, key, before, effect, item, entry));
+  }
+
+  /** Returns what reading an item and evaluating a write on it count against the entry's limit. */
+  static long bytesToEvaluate(ItemWrite write, @Nullable Row before, ApplyContext entry) {
+    return before == null ? 0 : before.size() + entry.budget().evaluationBytes(write, before);
   }
 
   /** Returns why an attempt cannot read the item of a write, or null. */

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.expression.AttributePath;
+import dev.stator.model.expression.UpdateExpression;
+import dev.stator.model.expression.UpdateExpression.Action;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
 import dev.stator.model.write.SdkAttempt;
@@ -27,12 +31,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Entries of small commands that touch large items. */
 @NullMarked
@@ -145,6 +152,57 @@ class DeferredWritesTest {
       assertTrue(first.sizeBefore() > 400_000);
       assertEquals(first.after(), ((Outcome.Applied) outcomes.get(ITEMS + i)).before());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 8, 11", "5, 150, 11", "6, 8, 11", "6, 9, 6", "6, 150, 2"})
+  void longConditionsCountFromVersion6(int version, int paths, int evaluated) {
+    leader.apply(command(new LogCommand.RaiseSemanticsVersion(version)));
+
+    assertEquals(evaluated, evaluatedOf(key -> Commands.failingCheck(key, paths)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 1, 20", "6, 1, 11", "6, 100, 2"})
+  void rejectedUpdatesCountFromVersion6(int version, int copies, int evaluated) {
+    leader.apply(command(new LogCommand.RaiseSemanticsVersion(version)));
+    var large = new UpdateExpression.Value.Attribute(AttributePath.of("v"));
+    var actions =
+        IntStream.range(0, copies)
+            .<Action>mapToObj(i -> new Action.Set(AttributePath.of("copy" + i), large))
+            .toList();
+
+    assertEquals(
+        evaluated,
+        evaluatedOf(key -> {
+          var update = new Operation.Update(Commands.key(key), new UpdateExpression(actions));
+          return Commands.write(Commands.TABLE, key, update, null);
+        }));
+  }
+
+  /** Applies one entry with a write of each item, and returns how many were not skipped. */
+  private long evaluatedOf(Function<String, ItemWrite> write) {
+    var commands =
+        IntStream.range(0, ITEMS)
+            .mapToObj(i -> command(write.apply("k" + i), i, NOT_AFTER, new SdkAttempt.First(1)));
+    return leader.apply(commands.toArray(ByteBuffer[]::new)).stream()
+        .filter(outcome -> !outcome.equals(Refusals.ENTRY_FULL))
+        .count();
+  }
+
+  @Test
+  void aLongConditionMustFitTheShareOfALaterTable() {
+    leader.apply(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var commands = new ArrayList<ByteBuffer>();
+    for (int i = 1; i <= 2; i++) {
+      var table = Commands.table(Commands.TABLE.tableId() + i, 1);
+      leader.apply(Commands.set(table));
+      var update = Commands.write(table, "a", add("a", 1).operation(), null);
+      commands.add(command(update, i, NOT_AFTER, new SdkAttempt.First(1)));
+    }
+    commands.add(command(Commands.failingCheck("k0", 150), 3, NOT_AFTER, new SdkAttempt.First(1)));
+
+    assertEquals(Refusals.ENTRY_FULL, leader.apply(commands.toArray(ByteBuffer[]::new)).getLast());
   }
 
   private CompletableFuture<Proposal<Outcome>> enqueue(ByteBuffer command) {

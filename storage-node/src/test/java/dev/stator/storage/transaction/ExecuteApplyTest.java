@@ -14,6 +14,7 @@ import dev.stator.coordination.transaction.TransactionResult;
 import dev.stator.coordination.transaction.WriteCoordinator;
 import dev.stator.coordination.transaction.WriteTransaction;
 import dev.stator.model.Bytes;
+import dev.stator.model.expression.Condition;
 import dev.stator.model.item.Items;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
@@ -250,6 +251,22 @@ class ExecuteApplyTest {
     assertTrue(sent.containsAll(List.of("Execute", "Prepare")), sent::toString);
     IntStream.range(0, updates.length)
         .forEach(i -> assertNotNull(Items.attribute(replica.item("k" + i), "n")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 0", "6, 3"})
+  void longConditionsAreSpreadOverEntriesFromVersion6(int version, int prepares) {
+    replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(version)));
+    var random = new Random(Seeds.get());
+    var checks = new ItemWrite[6];
+    for (int i = 0; i < checks.length; i++) {
+      replica.apply(Commands.command(Commands.putRandom("k" + i, 390_000, random)));
+      var none = new Condition.Not(Commands.failingCheck("k" + i, 100).condition());
+      checks[i] = Commands.write(Commands.TABLE, "k" + i, new ItemWrite.Operation.Check(), none);
+    }
+
+    assertInstanceOf(TransactionResult.Committed.class, run(Protocol.ONE_ROUND, "a", checks));
+    assertEquals(prepares, sent.stream().filter("Prepare"::equals).count(), sent::toString);
   }
 
   @Test
