@@ -2,6 +2,7 @@
 
   tables  creates a table with a new name and a global index, writes and reads an item, and deletes the table
   resets  adds a table and an item to a namespace, and resets it; always on one open server
+  names   writes an item whose map has new, long keys
   tls     opens a TLS connection for one signed request
   splits  splits a partition through the console, and merges the halves with `stator cluster merge`
 
@@ -52,6 +53,16 @@ def resets(stator: Stator) -> Cycle:
     return cycle
 
 
+def names(stator: Stator) -> Cycle:
+    dynamodb.create_table(stator.client, "Items", ["k"])
+
+    def cycle(number: int) -> None:
+        links = {f"{number}-{index}".ljust(10_000, "x"): {"N": "1"} for index in range(2)}
+        stator.client.call("PutItem", TableName="Items", Item={"k": {"S": "links"}, "links": {"M": links}})
+
+    return cycle
+
+
 def tls(stator: Stator) -> Cycle:
     dynamodb.create_table(stator.client, "Items", ["k"])
 
@@ -83,7 +94,7 @@ def splits(stator: Stator) -> Cycle:
     return cycle
 
 
-WORKLOADS = {"tables": tables, "resets": resets, "tls": tls, "splits": splits}
+WORKLOADS = {"tables": tables, "resets": resets, "names": names, "tls": tls, "splits": splits}
 
 
 def put_and_get(client: Client, table: str, number: int) -> None:

@@ -3,7 +3,7 @@ package dev.stator.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.math.BigDecimal;
+import dev.stator.model.item.BoundedNumbers;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -54,7 +54,7 @@ public record ItemHash(long high, long low) {
   }
 
   private static String number(String text) {
-    return new BigDecimal(text).stripTrailingZeros().toString();
+    return BoundedNumbers.decimal(text).stripTrailingZeros().toString();
   }
 
   private static void addSet(MessageDigest digest, Stream<String> elements) {

@@ -1,14 +1,20 @@
 package dev.stator.deploy;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.SimpleConditionEvent.satisfied;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noCodeUnits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ConditionEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
@@ -44,6 +50,37 @@ class JsonArchitectureTest {
         .accessTargetWhere(
             describe("it creates a factory or mapper", access -> creates(access.getTarget())))
         .because("JsonFactories and JsonMappers have the shared ones")
+        .check(JACKSON_USERS);
+  }
+
+  /** Jackson's own constructors and builders cache names without a bound in bytes. */
+  @Test
+  void everyFactoryStartsFromTheBuilderWithoutANameCache() {
+    noCodeUnits()
+        .that()
+        .areDeclaredInClassesThat()
+        .resideInAPackage("dev.stator.proto.json")
+        .should(
+            new ArchCondition<JavaCodeUnit>("use Jackson's default factory") {
+              @Override
+              public void check(JavaCodeUnit unit, ConditionEvents events) {
+                boolean isBuilder = unit.getFullName().endsWith(".JsonFactories.builder()");
+                unit.getCallsFromSelf().stream()
+                    .filter(call -> !isBuilder && creates(call.getTarget()))
+                    .filter(call -> call.getTarget().getRawParameterTypes().isEmpty())
+                    .forEach(call -> events.add(satisfied(call, call.getDescription())));
+              }
+            })
+        .check(JACKSON_USERS);
+  }
+
+  @Test
+  void onlyRequestParsersEnableTheNameCache() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(JsonFactories|RequestParsers)")
+        .should()
+        .accessField(JsonFactory.Feature.class, "CANONICALIZE_FIELD_NAMES")
         .check(JACKSON_USERS);
   }
 

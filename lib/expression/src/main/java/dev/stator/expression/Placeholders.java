@@ -2,6 +2,7 @@ package dev.stator.expression;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.InvalidValue;
@@ -101,6 +102,9 @@ public final class Placeholders {
             .filter(fault -> !fault.getValue().equals(new InvalidValue(ItemWriter.TOO_DEEP)))
             .findFirst()
             .orElse(faults.getFirst());
+    if (first.getValue().equals(InvalidValue.TOO_LARGE)) {
+      return RequestException.validation(VALUES + " exceeds max size");
+    }
     var message = ((InvalidValue) first.getValue()).message();
     return RequestException.validation(
         naming
@@ -157,7 +161,7 @@ public final class Placeholders {
           "Value provided in "
               + parameter
               + " unused in expressions: keys: {"
-              + String.join(", ", unused)
+              + ErrorMessage.join(", ", unused)
               + "}");
     }
   }

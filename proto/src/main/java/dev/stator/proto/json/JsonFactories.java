@@ -7,89 +7,68 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 
 /**
  * The factories of streaming parsers and generators. Callers must not reconfigure them.
  *
- * <p>A factory caches the member names that it has parsed. Input from users therefore does not
- * share a factory with stored metadata.
+ * <p>No factory here caches member names, because Jackson does not bound that cache in bytes. API
+ * requests use {@link RequestParsers}, which does.
  */
 public final class JsonFactories {
-  /** Jackson's defaults, for JSON that Stator itself writes. */
-  public static final JsonFactory STANDARD = new JsonFactory();
+  private static final BufferPool BUFFERS = new BufferPool();
 
-  /** Jackson's defaults, for the policies of users. */
-  public static final JsonFactory POLICY = new JsonFactory();
+  /** Has Jackson's default limits and syntax. */
+  public static final JsonFactory STANDARD = builder().build();
 
   /** Stored table definitions escape control characters with lower-case digits. */
   public static final JsonFactory TABLE_DEFINITION =
-      JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
-
-  /**
-   * API requests: UTF-8 without a byte order mark. A map attribute takes two levels of nesting. The
-   * buffers are pooled, because by default each connection's thread would keep its own.
-   */
-  public static final JsonFactory REQUEST =
-      JsonFactory.builder()
-          .recyclerPool(
-              JsonRecyclerPools.newBoundedPool(2 * Runtime.getRuntime().availableProcessors()))
-          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-          .disable(JsonFactory.Feature.CHARSET_DETECTION)
-          .streamReadConstraints(limits().maxNameLength(1 << 20).maxNestingDepth(3_400).build())
-          .build();
+      builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
   /** The bodies of console calls. */
   public static final JsonFactory CONSOLE =
-      JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-          .streamReadConstraints(limits().maxNestingDepth(32).build())
-          .build();
+      builder().streamReadConstraints(limits().maxNestingDepth(32).build()).build();
 
-  /** Reads items. Names are not cached, because they are user data of up to 64 KB each. */
-  public static final JsonFactory ITEMS =
-      JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
-          .streamReadConstraints(
-              limits().maxStringLength(1 << 20).maxNameLength(1 << 17).maxNestingDepth(200).build())
-          .build();
+  /** Reads items, whose names have up to 64 KB. */
+  public static final JsonFactory ITEMS = items().build();
 
   /** Like {@link #ITEMS}, but also accepts what people add when they edit JSON. */
   public static final JsonFactory EDITED_ITEMS =
-      ITEMS
-          .rebuild()
+      items()
           .enable(JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .build();
 
   /** Writes items. It adds no separator between them, and does not complete an unfinished one. */
   public static final JsonFactory EXPORT =
-      new JsonFactoryBuilder()
+      builder()
           .rootValueSeparator("")
           .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .build();
 
-  private static final JsonFactory EVENT =
-      JsonFactory.builder()
-          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-          .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-          .streamReadConstraints(limits().maxNameLength(Integer.MAX_VALUE).build())
-          .build();
+  /** Reads the events of triggers from arrays, and reports byte offsets. */
+  public static final JsonFactory EVENT =
+      new Utf8JsonFactory(
+          builder().streamReadConstraints(limits().maxNameLength(Integer.MAX_VALUE).build()));
+
+  /** The responses of triggers' destinations. */
+  public static final JsonFactory TRIGGER_RESPONSE =
+      builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private JsonFactories() {}
 
-  /** Returns a new factory, so that the cached names are freed with the event. */
-  public static JsonFactory forEvent() {
-    return EVENT.copy().setRecyclerPool(JsonRecyclerPools.sharedBoundedPool());
+  /** Every factory and mapper starts from this builder. */
+  static JsonFactoryBuilder builder() {
+    return new JsonFactoryBuilder()
+        .recyclerPool(BUFFERS)
+        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES);
   }
 
-  /** Returns a new factory, so that the cached names are freed with the response. */
-  public static JsonFactory forTriggerResponse() {
-    return JsonFactory.builder()
-        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .build();
+  private static JsonFactoryBuilder items() {
+    return builder()
+        .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+        .streamReadConstraints(
+            limits().maxStringLength(1 << 20).maxNameLength(1 << 17).maxNestingDepth(200).build());
   }
 
   static StreamReadConstraints.Builder limits() {

@@ -4,7 +4,6 @@ import static dev.stator.proto.json.JsonFactories.limits;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -54,22 +53,21 @@ public final class JsonMappers {
   }
 
   private static final class Standard {
-    static final ObjectMapper MAPPER = new ObjectMapper();
+    static final ObjectMapper MAPPER = new ObjectMapper(JsonFactories.builder().build());
   }
 
   private static final class Items {
     static final ObjectMapper MAPPER =
         new ObjectMapper(
-            JsonFactory.builder()
+            JsonFactories.builder()
                 .streamReadConstraints(limits().maxNameLength(1 << 20).build())
-                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .build());
   }
 
   private static final class Filters {
     static final ObjectMapper MAPPER =
         new ObjectMapper(
-                JsonFactory.builder()
+                JsonFactories.builder()
                     .streamReadConstraints(limits().maxNestingDepth(200).build())
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .enable(
@@ -83,7 +81,7 @@ public final class JsonMappers {
 
   private static final class Records {
     static final ObjectMapper MAPPER =
-        JsonMapper.builder()
+        JsonMapper.builder(JsonFactories.builder().build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)

@@ -53,7 +53,7 @@ public record ConsoleResponse(
   static ConsoleResponse error(int httpStatus, String type, String message) {
     var body = new JsonOutput().beginObject().name("__type").text(type);
     return new ConsoleResponse(
-        httpStatus, body.name("message").text(message).endObject(), type, null);
+        httpStatus, body.message("message", message).endObject(), type, null);
   }
 
   /** Returns the response to an exception, and logs one that indicates a bug. */

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.application;
 
+import dev.stator.archive.text.GzipMembers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
 /** Decodes JSON bodies, which clients and routers may compress. */
@@ -21,7 +21,7 @@ final class HttpBodies {
     }
     var bytes = new ByteArrayInputStream(body);
     try (var in =
-        body[0] == GZIP_FIRST_BYTE ? new GZIPInputStream(bytes) : new InflaterInputStream(bytes)) {
+        body[0] == GZIP_FIRST_BYTE ? GzipMembers.ofBody(body) : new InflaterInputStream(bytes)) {
       return new String(in.readNBytes(INFLATED_BYTES_MAX), StandardCharsets.UTF_8);
     } catch (IOException e) {
       return "";

@@ -1,6 +1,7 @@
 package dev.stator.client.operate.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.stator.model.item.BoundedNumbers;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ final class UpgradeCheck {
     if (!matcher.matches()) {
       return quantity;
     }
-    var number = new BigDecimal(matcher.group(1));
+    var number = BoundedNumbers.decimal(matcher.group(1));
     if (matcher.group(2) != null) {
       int exponent = 1 + Math.max(0, "KMGTPE".indexOf(matcher.group(2)));
       number =

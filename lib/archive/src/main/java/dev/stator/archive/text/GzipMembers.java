@@ -1,5 +1,6 @@
 package dev.stator.archive.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.CRC32;
@@ -8,9 +9,10 @@ import java.util.zip.Inflater;
 
 /**
  * Decompresses concatenated gzip members (RFC 1952). The JDK's GZIPInputStream treats a damaged
- * header or a read error after a member as the end of the file, which would lose rows silently.
+ * header or a read error after a member as the end of the file, which would lose rows silently. It
+ * also recurses for each empty member, until the stack overflows.
  */
-final class GzipMembers extends InputStream {
+public final class GzipMembers extends InputStream {
   private static final int HAS_HEADER_CRC = 2;
   private static final int HAS_EXTRA = 4;
   private static final int HAS_NAME = 8;
@@ -19,13 +21,31 @@ final class GzipMembers extends InputStream {
   private final InputStream in;
   private final Inflater inflater = new Inflater(true);
   private final CRC32 crc = new CRC32();
-  private final byte[] buffer = new byte[32 * 1024];
+  private final byte[] buffer;
+  private final boolean ignoresTrailingData;
   private int position;
   private int end;
   private boolean inMember;
+  private boolean afterMember;
 
+  /** Reads a file. Only zeros may follow the last member. */
   GzipMembers(InputStream in) {
+    this(in, new byte[32 * 1024], /* ignoresTrailingData= */ false);
+  }
+
+  private GzipMembers(InputStream in, byte[] buffer, boolean ignoresTrailingData) {
     this.in = in;
+    this.buffer = buffer;
+    this.ignoresTrailingData = ignoresTrailingData;
+  }
+
+  /** Reads an HTTP body. Like DynamoDB, it ignores other data after the last member. */
+  public static InputStream ofBody(byte[] body) {
+    var members =
+        new GzipMembers(
+            new ByteArrayInputStream(new byte[0]), body, /* ignoresTrailingData= */ true);
+    members.end = body.length;
+    return members;
   }
 
   @Override
@@ -64,10 +84,14 @@ final class GzipMembers extends InputStream {
 
   /** Returns false at the end of the file. Zeros after a member are padding. */
   private boolean readHeader() throws IOException {
-    while (fill() && buffer[position] == 0) {
-      position++;
-    }
-    if (!fill()) {
+    if (!ignoresTrailingData) {
+      while (fill() && buffer[position] == 0) {
+        position++;
+      }
+      if (!fill()) {
+        return false;
+      }
+    } else if (afterMember && !isAtMagicNumber()) {
       return false;
     }
     if (littleEndian(3) != 0x088b1f) {
@@ -91,12 +115,18 @@ final class GzipMembers extends InputStream {
     return true;
   }
 
+  /** Requires that the buffer holds the whole input. */
+  private boolean isAtMagicNumber() {
+    return end - position >= 2 && buffer[position] == 0x1f && buffer[position + 1] == (byte) 0x8b;
+  }
+
   private void readTrailer() throws IOException {
     if (littleEndian(4) != (int) crc.getValue()
         || littleEndian(4) != (int) inflater.getBytesWritten()) {
       throw damaged("its checksum does not match");
     }
     inMember = false;
+    afterMember = true;
   }
 
   private int littleEndian(int bytes) throws IOException {

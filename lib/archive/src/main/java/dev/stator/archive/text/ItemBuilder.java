@@ -3,10 +3,10 @@ package dev.stator.archive.text;
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -15,23 +15,17 @@ import org.jspecify.annotations.Nullable;
  * Every method throws {@link RequestException} for invalid input.
  */
 public final class ItemBuilder {
-  public static final String TOO_LARGE = "Item size has exceeded the maximum allowed size";
   public static final String NOT_UNICODE =
       "The text is not valid UTF-8 or contains an unpaired surrogate";
 
   private static final int QUOTED_CHARS_MAX = 60;
 
-  private final ItemWriter writer = new ItemWriter();
-
-  /** An estimate that is at most twice the size of a valid item. */
-  private long size;
-
+  private final ItemWriter writer = new ItemWriter().limitSize(Limits.ITEM_BYTES_MAX);
   private int depth;
   private @Nullable String attribute;
 
   public void begin() {
     writer.reset().beginItem();
-    size = 0;
     depth = 0;
     attribute = null;
   }
@@ -40,14 +34,14 @@ public final class ItemBuilder {
     attribute = null;
     var item = writer.endItem().take();
     if (Items.size(item) > Limits.ITEM_BYTES_MAX) {
-      throw RequestException.validation(TOO_LARGE);
+      throw RequestException.validation(ItemWriter.TOO_LARGE);
     }
     return item;
   }
 
   /** Returns the bad row for an error, with the attribute that was being read. */
   public Row.Bad reject(long line, RequestException error) {
-    String name = attribute;
+    String name = writer.isTooLarge() ? null : attribute;
     attribute = null;
     return new Row.Bad(
         line, name == null ? error.text() : error.text() + " (attribute " + quote(name) + ")");
@@ -64,30 +58,21 @@ public final class ItemBuilder {
     if (depth == 0) {
       attribute = name;
     }
-    if (name.isEmpty()) {
-      throw RequestException.validation("Empty attribute name");
-    }
-    if (name.length() > Limits.ATTRIBUTE_NAME_BYTES_MAX / 3
-        && name.getBytes(StandardCharsets.UTF_8).length > Limits.ATTRIBUTE_NAME_BYTES_MAX) {
-      throw RequestException.validation(
-          "Attribute name is too large, must be less than 65536 bytes");
-    }
-    addText(name);
+    AttributeNames.check(name);
+    requireUnicode(name);
     writer.name(name);
   }
 
   public void string(String value) {
-    addText(value);
+    requireUnicode(value);
     writer.string(value);
   }
 
   public void number(String text) {
-    add(1);
     writer.number(text);
   }
 
   public void binary(byte[] value) {
-    add(value.length);
     writer.binary(value, 0, value.length);
   }
 
@@ -102,18 +87,15 @@ public final class ItemBuilder {
   }
 
   public void bool(boolean value) {
-    add(1);
     writer.bool(value);
   }
 
   public void nullValue() {
-    add(1);
     writer.nothing();
   }
 
   /** Starts a map, a list or a set. */
   public void open(ValueType type) {
-    add(type.isSet() ? 0 : 3);
     depth++;
     switch (type) {
       case M -> writer.beginMap();
@@ -131,8 +113,7 @@ public final class ItemBuilder {
     }
   }
 
-  private void addText(String text) {
-    add(text.length());
+  private static void requireUnicode(String text) {
     if (!isUnicode(text)) {
       throw RequestException.validation(NOT_UNICODE);
     }
@@ -149,14 +130,5 @@ public final class ItemBuilder {
       }
     }
     return true;
-  }
-
-  /** Empty strings have no size, so a set of them is limited by counting each as one byte. */
-  private void add(int bytes) {
-    size += Math.max(bytes, 1);
-    if (size > 2L * Limits.ITEM_BYTES_MAX) {
-      attribute = null;
-      throw RequestException.validation(TOO_LARGE);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.archive.text;
 
+import dev.stator.model.error.ErrorMessage;
 import java.io.IOException;
 
 /** The content of a file cannot be read any further. Reading it again gives the same result. */
@@ -13,7 +14,7 @@ public final class MalformedFileException extends IOException {
   }
 
   private MalformedFileException(String reason, boolean ambiguous) {
-    super(reason);
+    super(ErrorMessage.of(reason));
     this.ambiguous = ambiguous;
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.coordination.filter;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.stator.model.Bytes;
@@ -18,12 +17,11 @@ import java.util.function.Predicate;
  * @param text of a scalar; a string is unescaped and has no quotes
  * @param json of an object or list
  */
-record EventValue(JsonFactory parsers, JsonToken token, String text, Bytes json) {
-  static final EventValue ABSENT =
-      new EventValue(JsonFactories.STANDARD, JsonToken.NOT_AVAILABLE, "", Bytes.EMPTY);
+record EventValue(JsonToken token, String text, Bytes json) {
+  static final EventValue ABSENT = new EventValue(JsonToken.NOT_AVAILABLE, "", Bytes.EMPTY);
 
   static EventValue of(Bytes object) {
-    return new EventValue(JsonFactories.forEvent(), JsonToken.START_OBJECT, "", object);
+    return new EventValue(JsonToken.START_OBJECT, "", object);
   }
 
   boolean isScalar() {
@@ -73,7 +71,7 @@ record EventValue(JsonFactory parsers, JsonToken token, String text, Bytes json)
   }
 
   private JsonParser enter() throws IOException {
-    var parser = parsers.createParser(json.array(), json.arrayOffset(), json.length());
+    var parser = JsonFactories.EVENT.createParser(json.array(), json.arrayOffset(), json.length());
     parser.nextToken();
     return parser;
   }
@@ -81,11 +79,11 @@ record EventValue(JsonFactory parsers, JsonToken token, String text, Bytes json)
   private EventValue read(JsonParser parser) throws IOException {
     var start = parser.currentToken();
     if (start.isScalarValue()) {
-      return new EventValue(parsers, start, parser.getText(), Bytes.EMPTY);
+      return new EventValue(start, parser.getText(), Bytes.EMPTY);
     }
     int from = (int) parser.currentLocation().getByteOffset() - 1;
     parser.skipChildren();
     int to = (int) parser.currentLocation().getByteOffset();
-    return new EventValue(parsers, start, "", json.slice(from, to - from));
+    return new EventValue(start, "", json.slice(from, to - from));
   }
 }

@@ -31,7 +31,7 @@ public final class RequestException extends RuntimeException {
       List<ThrottlingReason> throttlingReasons,
       OverloadCause overloadCause,
       boolean emptyKeyValue) {
-    super(message, null, false, false);
+    super(ErrorMessage.of(message), null, false, false);
     this.code = code;
     this.throttlingReasons = List.copyOf(throttlingReasons);
     this.overloadCause = overloadCause;

@@ -1,5 +1,6 @@
 package dev.stator.model.fault;
 
+import dev.stator.model.item.BoundedNumbers;
 import dev.stator.model.settings.Quantity;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -164,7 +165,7 @@ public record ApiFault(
 
   private static double parseProbability(String text) {
     try {
-      return new BigDecimal(text.strip()).doubleValue();
+      return BoundedNumbers.decimal(text.strip()).doubleValue();
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
           "The probability must be a number such as 0.25, not '" + text + "'.", e);

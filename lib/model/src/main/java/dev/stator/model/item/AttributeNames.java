@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DynamoDB's rules for the names of attributes and map entries. */
 public final class AttributeNames {
+  public static final String TOO_LARGE =
+      "Attribute name is too large, must be less than 65536 bytes";
+
   private AttributeNames() {}
 
   /** What is wrong with a name, in DynamoDB's words; null when nothing is. */
@@ -14,7 +17,7 @@ public final class AttributeNames {
     if (name.isEmpty()) {
       return "Empty attribute name";
     }
-    return isTooLong(name) ? "Attribute name is too large, must be less than 65536 bytes" : null;
+    return isTooLong(name) ? TOO_LARGE : null;
   }
 
   /**
@@ -29,6 +32,7 @@ public final class AttributeNames {
 
   private static boolean isTooLong(String name) {
     return name.length() > Limits.ATTRIBUTE_NAME_BYTES_MAX / 3
-        && name.getBytes(StandardCharsets.UTF_8).length > Limits.ATTRIBUTE_NAME_BYTES_MAX;
+        && (name.length() > Limits.ATTRIBUTE_NAME_BYTES_MAX
+            || name.getBytes(StandardCharsets.UTF_8).length > Limits.ATTRIBUTE_NAME_BYTES_MAX);
   }
 }

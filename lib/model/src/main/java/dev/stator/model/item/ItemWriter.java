@@ -26,7 +26,14 @@ public final class ItemWriter {
       "Nesting Levels have exceeded supported limits: "
           + "Attributes in the item have nested levels beyond supported limit";
 
+  /** DynamoDB's message for an item that is too large. */
+  public static final String TOO_LARGE = "Item size has exceeded the maximum allowed size";
+
   private static final int FRAMES_MAX = Limits.NESTING_LEVELS_MAX + 1;
+
+  /** Enough for most items, and much less to allocate for each request. */
+  private static final int FEW_FRAMES = 6;
+
   private static final byte ITEM = 0;
   private static final int KEPT_BYTES_MAX = 64 * 1024;
 
@@ -34,11 +41,11 @@ public final class ItemWriter {
   private int end;
 
   /** The open items, maps, lists and sets. Frame 0 is the outermost value. */
-  private final byte[] frameTypes = new byte[FRAMES_MAX + 1];
+  private byte[] frameTypes = new byte[FEW_FRAMES];
 
-  private final int[] frameStarts = new int[FRAMES_MAX + 1];
-  private final int[] frameCounts = new int[FRAMES_MAX + 1];
-  private final int[] frameMarks = new int[FRAMES_MAX + 1];
+  private int[] frameStarts = new int[FEW_FRAMES];
+  private int[] frameCounts = new int[FEW_FRAMES];
+  private int[] frameMarks = new int[FEW_FRAMES];
   private int frame;
 
   /** The number of open maps and lists, plus one inside an item. */
@@ -46,6 +53,12 @@ public final class ItemWriter {
 
   /** Where names (of open maps) and elements (of open sets) begin. */
   private final Marks marks = new Marks();
+
+  /** A lower bound of DynamoDB's size of the contents. */
+  private long size;
+
+  private long sizeMax = Long.MAX_VALUE;
+  private boolean tooLarge;
 
   public ItemWriter() {
     this(512);
@@ -66,8 +79,25 @@ public final class ItemWriter {
     end = 0;
     frame = 0;
     levels = 0;
+    size = 0;
+    tooLarge = false;
     marks.clear();
     return this;
+  }
+
+  /**
+   * Makes the writer throw {@link #TOO_LARGE} as soon as DynamoDB's size of the contents is certain
+   * to exceed {@code bytes}. This bounds the memory for callers' input, but does not replace the
+   * exact check with {@link Items#size}. Values that are already encoded do not count.
+   */
+  public ItemWriter limitSize(int bytes) {
+    sizeMax = bytes;
+    return this;
+  }
+
+  /** Whether the writer has thrown {@link #TOO_LARGE} since it was reset. */
+  public boolean isTooLarge() {
+    return tooLarge;
   }
 
   /** Returns a copy of the contents, and resets the writer. */
@@ -127,7 +157,8 @@ public final class ItemWriter {
     if (!type.isSet()) {
       throw new IllegalArgumentException(type + " is not a set type");
     }
-    begin(type.code());
+    size--; // Each element counts at least one byte, but one of them may be empty.
+    begin(type.code(), 0);
     end += 4;
     push(type.code());
     return this;
@@ -146,20 +177,26 @@ public final class ItemWriter {
       throw SetErrors.empty(ValueType.ofCode(type));
     }
     if (!marks.ascending(buffer, from)) {
-      int[] given = marks.copy(from);
-      if (marks.sort(buffer, from)) {
-        throw SetErrors.duplicates(ValueType.ofCode(type), buffer, given);
-      }
-      marks.rearrange(buffer, from, given[0], end);
+      sortSet();
+      marks.rearrange(buffer, from, frameStarts[frame] + 1, end);
     }
     pop(type);
     fillLength();
     return this;
   }
 
+  /** Sorts the marks of the open set, and rejects duplicates. */
+  private void sortSet() {
+    int from = frameMarks[frame];
+    if (marks.sort(buffer, from)) {
+      throw SetErrors.duplicates(
+          ValueType.ofCode(frameTypes[frame]), Bytes.wrap(buffer, 0, end), marks.copy(from));
+    }
+  }
+
   /** The name of the attribute or map entry whose value comes next. */
   public ItemWriter name(String name) {
-    beginName();
+    beginName(name.length());
     text(name);
     marks.hashed(buffer, end);
     return this;
@@ -167,20 +204,20 @@ public final class ItemWriter {
 
   /** The name, in UTF-8, of the attribute or map entry whose value comes next. */
   public ItemWriter name(Bytes utf8) {
-    beginName();
+    beginName(utf8.length());
     content(utf8.array(), utf8.arrayOffset(), utf8.length());
     marks.hashed(buffer, end);
     return this;
   }
 
   public ItemWriter string(String value) {
-    begin(ValueType.STRING);
+    begin(ValueType.STRING, value.length());
     text(value);
     return this;
   }
 
   public ItemWriter binary(byte[] array, int offset, int length) {
-    begin(ValueType.BINARY);
+    begin(ValueType.BINARY, length);
     content(array, offset, length);
     return this;
   }
@@ -193,33 +230,34 @@ public final class ItemWriter {
    * @throws RequestException if the text is not a number that DynamoDB can store
    */
   public ItemWriter number(CharSequence text) {
-    begin(ValueType.NUMBER);
+    begin(ValueType.NUMBER, 1);
     reserve(1 + NumberCodec.ENCODED_BYTES_MAX);
     int behind = NumberCodec.encode(text, buffer, end + 1);
     buffer[end] = (byte) (behind - end - 1);
+    size += NumberCodec.size(buffer[end + 1], behind - end - 1) - 1;
     end = behind;
     return this;
   }
 
   public ItemWriter number(DecimalNumber value) {
-    begin(ValueType.NUMBER);
+    begin(ValueType.NUMBER, 1);
     content(value.encoded().array(), value.encoded().arrayOffset(), value.encoded().length());
     return this;
   }
 
   public ItemWriter bool(boolean value) {
-    begin(value ? ValueType.TRUE : ValueType.FALSE);
+    begin(value ? ValueType.TRUE : ValueType.FALSE, 1);
     return this;
   }
 
   public ItemWriter nothing() {
-    begin(ValueType.NOTHING);
+    begin(ValueType.NOTHING, 1);
     return this;
   }
 
   /** An element of the open set, of the set's type, as {@link ItemReader#readElement} reads it. */
   public ItemWriter element(Bytes content) {
-    begin((byte) (frameTypes[frame] - ValueType.STRING_SET + ValueType.STRING));
+    begin((byte) (frameTypes[frame] - ValueType.STRING_SET + ValueType.STRING), 0);
     content(content.array(), content.arrayOffset(), content.length());
     return this;
   }
@@ -231,45 +269,69 @@ public final class ItemWriter {
 
   /** A value that is already encoded. Its nesting is not checked. */
   public ItemWriter value(byte[] array, int offset, int length) {
-    begin(array[offset]);
+    begin(array[offset], 0);
     reserve(length);
     System.arraycopy(array, offset + 1, buffer, end, length - 1);
     end += length - 1;
     return this;
   }
 
-  private void beginName() {
+  private void beginName(int bytes) {
     byte type = frameTypes[frame];
     if (frame == 0 || (type != ITEM && type != ValueType.MAP)) {
       throw new IllegalStateException("Only items and maps have names");
     }
+    count(type == ValueType.MAP ? bytes + 1L : bytes);
     frameCounts[frame]++;
     marks.add(end);
   }
 
-  /** Starts every value: writes its type, or records the offset of a set element. */
-  private void begin(byte type) {
+  /**
+   * Starts every value: writes its type, or records the offset of a set element.
+   *
+   * @param bytes at most DynamoDB's size of the value without its elements
+   */
+  private void begin(byte type, int bytes) {
     byte around = frameTypes[frame];
     if (around >= ValueType.STRING_SET) {
       if (around - ValueType.STRING_SET != type - ValueType.STRING) {
         throw new IllegalStateException("A set has elements of one type");
       }
+      count(Math.max(bytes, 1));
       frameCounts[frame]++;
       marks.add(end);
       return;
     }
     if (around == ValueType.LIST) {
+      size++;
       frameCounts[frame]++;
     }
+    count(bytes);
     reserve(5);
     buffer[end++] = type;
+  }
+
+  private void count(long bytes) {
+    size += bytes;
+    if (size > sizeMax) {
+      throw refuseSize();
+    }
+  }
+
+  /** DynamoDB reports the duplicates of a set before its size. */
+  private RequestException refuseSize() {
+    if (frameTypes[frame] >= ValueType.STRING_SET) {
+      sortSet();
+    }
+    tooLarge = true;
+    return RequestException.validation(TOO_LARGE);
   }
 
   private void nest(byte type) {
     if (++levels > Limits.NESTING_LEVELS_MAX) {
       throw RequestException.validation(TOO_DEEP);
     }
-    begin(type);
+    begin(type, 3);
     end += 4;
     push(type);
   }
@@ -283,7 +345,12 @@ public final class ItemWriter {
   /** Opens a frame, and reserves one byte for its count. */
   private void push(byte type) {
     reserve(1);
-    frame++;
+    if (++frame == FEW_FRAMES && frameTypes.length == FEW_FRAMES) {
+      frameTypes = Arrays.copyOf(frameTypes, FRAMES_MAX + 1);
+      frameStarts = Arrays.copyOf(frameStarts, FRAMES_MAX + 1);
+      frameCounts = Arrays.copyOf(frameCounts, FRAMES_MAX + 1);
+      frameMarks = Arrays.copyOf(frameMarks, FRAMES_MAX + 1);
+    }
     frameTypes[frame] = type;
     frameStarts[frame] = end++;
     frameCounts[frame] = 0;

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * followed by the content.
  */
 final class Marks {
-  /** Up to this many names or elements, pairwise comparison is faster than the library's sort. */
+  /** Up to this many names or elements, pairwise comparison is faster than a merge sort. */
   private static final int PAIRWISE_MAX = 32;
 
   private int[] positions = new int[16];
@@ -29,13 +29,15 @@ final class Marks {
   void add(int position) {
     if (size == positions.length) {
       positions = Arrays.copyOf(positions, size * 2);
-      hashes = Arrays.copyOf(hashes, size * 2);
     }
     positions[size++] = position;
   }
 
   /** Hashes the content of the last mark, which ends at {@code end}, for {@link #duplicate}. */
   void hashed(byte[] buffer, int end) {
+    if (hashes.length < size) {
+      hashes = Arrays.copyOf(hashes, positions.length);
+    }
     int start = positions[size - 1];
     int length = end - start;
     int first = length > 1 ? start + 1 : start;
@@ -47,9 +49,9 @@ final class Marks {
   }
 
   /** Insertion sort. */
-  private boolean sortFew(byte[] buffer, int from) {
+  private boolean sortFew(byte[] buffer, int from, int until) {
     boolean duplicates = false;
-    for (int i = from + 1; i < size; i++) {
+    for (int i = from + 1; i < until; i++) {
       int moving = positions[i];
       int to = i;
       for (; to > from; to--) {
@@ -61,6 +63,28 @@ final class Marks {
         positions[to] = positions[to - 1];
       }
       positions[to] = moving;
+    }
+    return duplicates;
+  }
+
+  /** Merge sort. The library would need an object for each mark. */
+  private boolean sortMany(byte[] buffer, int from, int until, int[] scratch) {
+    if (until - from <= PAIRWISE_MAX) {
+      return sortFew(buffer, from, until);
+    }
+    int middle = (from + until) >>> 1;
+    boolean duplicates = sortMany(buffer, from, middle, scratch);
+    duplicates |= sortMany(buffer, middle, until, scratch);
+    if (compare(buffer, positions[middle - 1], positions[middle]) < 0) {
+      return duplicates;
+    }
+    System.arraycopy(positions, from, scratch, 0, middle - from);
+    int left = 0;
+    int right = middle;
+    for (int to = from; left < middle - from; to++) {
+      int order = right == until ? -1 : compare(buffer, scratch[left], positions[right]);
+      duplicates |= order == 0;
+      positions[to] = order <= 0 ? scratch[left++] : positions[right++];
     }
     return duplicates;
   }
@@ -79,22 +103,14 @@ final class Marks {
     return true;
   }
 
-  /** Sorts the marks from {@code from} on by their contents; returns whether two are equal. */
+  /**
+   * Sorts the marks from {@code from} on by their contents; returns whether two are equal. Equal
+   * ones keep their order.
+   */
   boolean sort(byte[] buffer, int from) {
-    if (size - from <= PAIRWISE_MAX) {
-      return sortFew(buffer, from);
-    }
-    var boxed = new Integer[size - from];
-    for (int i = 0; i < boxed.length; i++) {
-      boxed[i] = positions[from + i];
-    }
-    Arrays.sort(boxed, (left, right) -> compare(buffer, left, right));
-    boolean duplicates = false;
-    for (int i = 0; i < boxed.length; i++) {
-      positions[from + i] = boxed[i];
-      duplicates |= i > 0 && compare(buffer, boxed[i - 1], boxed[i]) == 0;
-    }
-    return duplicates;
+    return size - from <= PAIRWISE_MAX
+        ? sortFew(buffer, from, size)
+        : sortMany(buffer, from, size, new int[(size - from) / 2]);
   }
 
   /**

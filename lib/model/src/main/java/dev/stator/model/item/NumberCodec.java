@@ -1,6 +1,7 @@
 package dev.stator.model.item;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 
 /**
@@ -100,8 +101,7 @@ public final class NumberCodec {
       exponent += exponentPart(text, position);
     }
     if (first >= 0 && lastDigit - firstDigit >= DIGITS_MAX) {
-      throw RequestException.validation(
-          "Attempting to store more than 38 significant digits in a Number");
+      throw tooManyDigits();
     }
     checkRange(exponent);
     if (first < 0) {
@@ -125,6 +125,11 @@ public final class NumberCodec {
     }
   }
 
+  public static RequestException tooManyDigits() {
+    return RequestException.validation(
+        "Attempting to store more than 38 significant digits in a Number");
+  }
+
   static RequestException overflow() {
     return RequestException.validation(
         "Number overflow. Attempting to store a number with magnitude larger than supported range");
@@ -132,7 +137,7 @@ public final class NumberCodec {
 
   private static RequestException notNumeric(CharSequence text) {
     return RequestException.validation(
-        "The parameter cannot be converted to a numeric value: " + text);
+        "The parameter cannot be converted to a numeric value: " + ErrorMessage.quote(text));
   }
 
   /** Returns the value of a decimal digit of any script, or -1 for another character. */

@@ -1,13 +1,9 @@
 package dev.stator.model.item;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** DynamoDB's error messages for invalid sets. */
 final class SetErrors {
@@ -31,44 +27,61 @@ final class SetErrors {
    * Reports a duplicate element. The message lists the elements before the duplicate in sorted
    * order, and then the duplicate and the rest in the order of the request.
    *
-   * @param positions the elements' offsets in {@code buffer}, in the order of the request
+   * @param buffer ends with the elements, in the order of the request
+   * @param sorted the elements' offsets, in a stable order of their contents
    */
-  static RequestException duplicates(ValueType type, byte[] buffer, int[] positions) {
+  static RequestException duplicates(ValueType type, Bytes buffer, int[] sorted) {
     if (type == ValueType.NS) {
       return RequestException.validation(INVALID + "Input collection contains duplicates.");
     }
-    var seen = new TreeSet<Bytes>();
-    var elements = new ArrayList<Bytes>(positions.length);
-    int given = 0;
-    while (given < positions.length && seen.add(element(buffer, positions[given]))) {
-      given++;
+    int duplicate = firstDuplicate(buffer, sorted);
+    var out = new ErrorMessage();
+    var separator = type == ValueType.SS ? ", " : ",";
+    var before = "";
+    for (int i = 0; i < sorted.length && !out.isFull(); i++) {
+      if (sorted[i] < duplicate) {
+        quote(type, element(buffer, sorted[i]), out.append(before));
+        before = separator;
+      }
     }
-    elements.addAll(seen);
-    for (; given < positions.length; given++) {
-      elements.add(element(buffer, positions[given]));
+    for (int position = duplicate; position < buffer.length() && !out.isFull(); ) {
+      var element = element(buffer, position);
+      quote(type, element, out.append(separator));
+      position += Varint.size(element.length()) + element.length();
     }
     return RequestException.validation(
         INVALID
-            + (type == ValueType.SS
-                ? "Input collection " + quoted(elements, ", ", SetErrors::escaped) + " "
-                : "Input collection " + quoted(elements, ",", SetErrors::base64) + "of type BS ")
+            + "Input collection ["
+            + out
+            + (type == ValueType.SS ? "] " : "]of type BS ")
             + "contains duplicates.");
   }
 
-  private static Bytes element(byte[] buffer, int position) {
-    int length = Varint.read(buffer, position);
-    return Bytes.wrap(buffer, position + Varint.size(length), length);
+  /** Returns the offset of the first element that equals an earlier one. */
+  private static int firstDuplicate(Bytes buffer, int[] sorted) {
+    int first = buffer.length();
+    for (int i = 1; i < sorted.length; i++) {
+      if (sorted[i] < first && element(buffer, sorted[i - 1]).equals(element(buffer, sorted[i]))) {
+        first = sorted[i];
+      }
+    }
+    return first;
   }
 
-  private static String quoted(
-      List<Bytes> elements, String separator, Function<Bytes, String> text) {
-    return elements.stream()
-        .map(element -> '"' + text.apply(element) + '"')
-        .collect(Collectors.joining(separator, "[", "]"));
+  private static Bytes element(Bytes buffer, int position) {
+    int length = Varint.read(buffer.array(), position);
+    return buffer.slice(position + Varint.size(length), length);
   }
 
-  private static String escaped(Bytes string) {
-    return string.utf8().codePoints().mapToObj(SetErrors::escaped).collect(Collectors.joining());
+  private static void quote(ValueType type, Bytes element, ErrorMessage out) {
+    var shown = ErrorMessage.shownPart(element);
+    out.append("\"");
+    if (type == ValueType.SS) {
+      shown.utf8().codePoints().forEach(c -> out.append(escaped(c)));
+    } else {
+      out.append(base64(shown));
+    }
+    out.append("\"");
   }
 
   /** Escapes quotes, backslashes and unprintable characters. */

@@ -2,6 +2,7 @@ package dev.stator.model.settings;
 
 import static java.util.Map.entry;
 
+import dev.stator.model.item.BoundedNumbers;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -98,7 +99,7 @@ public final class Quantity {
     }
     try {
       return Optional.of(
-          new BigDecimal(match.group(1).replace("_", ""))
+          BoundedNumbers.decimal(match.group(1).replace("_", ""))
               .multiply(BigDecimal.valueOf(factor))
               .toBigInteger()
               .longValueExact());

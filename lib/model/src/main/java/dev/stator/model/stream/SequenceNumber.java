@@ -1,5 +1,6 @@
 package dev.stator.model.stream;
 
+import dev.stator.model.item.BoundedNumbers;
 import java.math.BigInteger;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public record SequenceNumber(long index, int ordinal) implements Comparable<Sequ
         return null;
       }
     }
-    var parts = new BigInteger(text).divideAndRemainder(BigInteger.valueOf(ORDINALS));
+    var parts = BoundedNumbers.integer(text).divideAndRemainder(BigInteger.valueOf(ORDINALS));
     return parts[0].bitLength() >= Long.SIZE
         ? LAST
         : new SequenceNumber(parts[0].longValue(), parts[1].intValue());

@@ -40,7 +40,7 @@ public final class UpdateSize {
     };
   }
 
-  static RequestException refusal() {
+  public static RequestException refusal() {
     return UpdateEvaluator.tooLarge();
   }
 }

@@ -1,7 +1,6 @@
 package dev.stator.runtime.log;
 
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;
@@ -77,7 +76,7 @@ public final class LogSetup {
               event.getInstant().truncatedTo(java.time.temporal.ChronoUnit.MILLIS),
               event.getLevel(),
               logger.substring(logger.lastIndexOf('.') + 1),
-              escape(String.valueOf(formatMessage(event))),
+              escape(BoundedWriter.shorten(String.valueOf(formatMessage(event)))),
               indent(stackTrace(event)));
     }
 
@@ -110,7 +109,7 @@ public final class LogSetup {
           new StringBuilder(160).append("{\"time\":\"").append(event.getInstant()).append('"');
       field(line, "level", event.getLevel().getName());
       field(line, "logger", String.valueOf(event.getLoggerName()));
-      field(line, "message", formatMessage(event));
+      field(line, "message", BoundedWriter.shorten(String.valueOf(formatMessage(event))));
       String trace = stackTrace(event);
       if (!trace.isEmpty()) {
         field(line, "stackTrace", trace);
@@ -144,7 +143,7 @@ public final class LogSetup {
     if (thrown == null) {
       return "";
     }
-    var text = new StringWriter();
+    var text = new BoundedWriter();
     thrown.printStackTrace(new PrintWriter(text));
     return text.toString();
   }

@@ -22,4 +22,19 @@ class LogSetupTest {
     lines.stream().skip(1).forEach(line -> assertTrue(line.startsWith("\t"), line));
     assertFalse(text.contains("\u001b"));
   }
+
+  @Test
+  void longTextIsCutAndTheFramesAreKept() {
+    var huge = "x".repeat(1 << 20);
+    var event = new LogRecord(Level.INFO, huge);
+    event.setThrown(new IllegalStateException(huge));
+    var text = new LogSetup.PlainLines().format(event);
+    assertTrue(text.length() < BoundedWriter.CHARS_MAX, () -> text.length() + " characters");
+    assertTrue(text.contains("at dev.stator.runtime.log.LogSetupTest"));
+
+    for (int i = 0; i < 20; i++) {
+      event.getThrown().addSuppressed(new IllegalStateException(huge));
+    }
+    assertTrue(new LogSetup.PlainLines().format(event).length() < 2 * BoundedWriter.CHARS_MAX);
+  }
 }

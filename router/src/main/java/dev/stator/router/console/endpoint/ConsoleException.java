@@ -1,6 +1,7 @@
 package dev.stator.router.console.endpoint;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.ErrorMessage;
 
 /** A failed console call. The user sees the message, so it should say what to do next. */
 public final class ConsoleException extends RuntimeException {
@@ -13,7 +14,7 @@ public final class ConsoleException extends RuntimeException {
    * @param type the error's name, for {@code __type} and the audit record
    */
   public ConsoleException(int httpStatus, String type, String message) {
-    super(message, null, false, false);
+    super(ErrorMessage.of(message), null, false, false);
     this.httpStatus = httpStatus;
     this.type = type;
   }

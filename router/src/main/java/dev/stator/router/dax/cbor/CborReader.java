@@ -2,11 +2,13 @@ package dev.stator.router.dax.cbor;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.NumberCodec;
 import java.io.IOException;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
@@ -205,7 +207,10 @@ public final class CborReader {
     return malformed("a CBOR value is invalid or out of range");
   }
 
-  /** Corrects Jackson's parser, which reads a positive big integer as two's complement. */
+  /**
+   * Corrects Jackson's parser, which reads a positive big integer as two's complement. Jackson
+   * refuses one of more than 1,000 bytes, which gets DynamoDB's error here.
+   */
   private static final class Parser extends CBORParser {
     Parser(Bytes input) {
       super(
@@ -225,7 +230,12 @@ public final class CborReader {
     protected JsonToken _handleTaggedBinary(TagList tags) throws IOException {
       boolean positive = tags.contains(CborTags.POSITIVE_BIG_INTEGER);
       boolean negative = tags.contains(CborTags.NEGATIVE_BIG_INTEGER);
-      var token = super._handleTaggedBinary(tags);
+      JsonToken token;
+      try {
+        token = super._handleTaggedBinary(tags);
+      } catch (StreamConstraintsException e) {
+        throw NumberCodec.tooManyDigits();
+      }
       if (positive || negative) {
         var magnitude = new BigInteger(1, _binaryValue);
         _numberBigInt = positive ? magnitude : magnitude.not();

@@ -1,6 +1,7 @@
 package dev.stator.router.dax.codec;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.AttributeNames;
@@ -16,6 +17,8 @@ import dev.stator.router.request.json.LegacyErrorMessages;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the keys, items and values of one call, and charges them to its memory.
@@ -37,6 +40,9 @@ public final class ItemDecoder {
 
   private static final int UNCHARGED_BYTES_MAX = 16 << 10;
 
+  /** Larger than a legal key, so that the table's schema can decide the error for most keys. */
+  private static final int KEY_BYTES_MAX = Limits.PLACEHOLDER_BYTES_MAX;
+
   private final ItemWriter writer = new ItemWriter(64);
   private final AttributeLists lists;
   private final RequestMemory memory;
@@ -54,49 +60,55 @@ public final class ItemDecoder {
   }
 
   public Object key(Bytes key, TableSchema schema) {
-    return decode(() -> {
-      writer.beginItem();
-      keyAttributes(key, schema);
-      writer.endItem();
-    });
+    return decode(
+        KEY_BYTES_MAX,
+        () -> {
+          writer.beginItem();
+          keyAttributes(key, schema);
+          writer.endItem();
+        });
   }
 
   public Object item(Bytes key, Bytes values, TableSchema schema) {
     var in = new CborReader(values);
     var list = lists.forWrite(in.integer());
     memory.use((long) list.encoded().length() + values.length());
-    return decode(() -> {
-      writer.beginItem();
-      keyAttributes(key, schema);
-      for (var name : list.names()) {
-        if (name.isEmpty()) {
-          AttributeNames.check("");
-        }
-        writer.name(name);
-        transcode(in);
-      }
-      in.end();
-      writer.endItem();
-    });
+    return decode(
+        Limits.ITEM_BYTES_MAX,
+        () -> {
+          writer.beginItem();
+          keyAttributes(key, schema);
+          for (var name : list.names()) {
+            if (name.isEmpty()) {
+              AttributeNames.check("");
+            }
+            writer.name(name);
+            transcode(in);
+          }
+          in.end();
+          writer.endItem();
+        });
   }
 
   /** Decodes the start key of an index, which is a map with the names of its attributes. */
   public Object namedKey(Bytes key) {
     var in = new CborReader(key);
-    return decode(() -> {
-      writer.beginItem();
-      entries(in);
-      writer.endItem();
-    });
+    return decode(
+        KEY_BYTES_MAX,
+        () -> {
+          writer.beginItem();
+          entries(in);
+          writer.endItem();
+        });
   }
 
   /** Decodes the next value. After an {@link InvalidValue} one, the reader is unusable. */
   Object value(CborReader in) {
-    return decode(() -> transcode(in));
+    return decode(Limits.PLACEHOLDER_BYTES_MAX, () -> transcode(in));
   }
 
-  private Object decode(Runnable write) {
-    writer.reset();
+  private Object decode(int sizeMax, Runnable write) {
+    writer.reset().limitSize(sizeMax);
     try {
       write.run();
       return writer.take();
@@ -194,27 +206,37 @@ public final class ItemDecoder {
     var given = new ArrayList<String>();
     writer.beginSet(type);
     in.beginArray();
-    while (in.hasNext()) {
-      countValue();
-      if (type == ValueType.BS) {
-        var bytes = in.bytes();
-        writer.binary(bytes);
-        if (olderRules) {
-          given.add(Base64.getEncoder().encodeToString(bytes.toArray()));
-        }
-      } else if (type == ValueType.SS) {
-        given.add(in.text());
-        writer.string(given.getLast());
-      } else {
-        writer.number(in.number());
-      }
-    }
     try {
+      while (in.hasNext()) {
+        element(in, type, olderRules && LegacyErrorMessages.showsMore(given) ? given : null);
+      }
       return writer.endSet();
     } catch (RequestException e) {
-      throw olderRules
+      throw olderRules && e.code() == ErrorCode.VALIDATION
           ? RequestException.validation(LegacyErrorMessages.set(type, given, e.text()))
           : e;
+    }
+  }
+
+  /**
+   * @param given receives a string or binary as text, unless it is null
+   */
+  private void element(CborReader in, ValueType type, @Nullable List<String> given) {
+    countValue();
+    if (type == ValueType.BS) {
+      var bytes = in.bytes();
+      writer.binary(bytes);
+      if (given != null) {
+        given.add(Base64.getEncoder().encodeToString(bytes.toArray()));
+      }
+    } else if (type == ValueType.SS) {
+      var text = in.text();
+      writer.string(text);
+      if (given != null) {
+        given.add(text);
+      }
+    } else {
+      writer.number(in.number());
     }
   }
 

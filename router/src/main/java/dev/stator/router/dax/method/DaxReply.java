@@ -1,6 +1,7 @@
 package dev.stator.router.dax.method;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.dax.cbor.CborWriter;
 import java.util.List;
@@ -93,7 +94,9 @@ public sealed interface DaxReply {
       implements DaxReply {
     @Override
     public void write(CborWriter out, String requestId) {
-      out.array(codes, code -> out.integer(code)).text(message).beginArray(reasons == null ? 3 : 4);
+      out.array(codes, code -> out.integer(code))
+          .text(ErrorMessage.of(message))
+          .beginArray(reasons == null ? 3 : 4);
       out.text(requestId).text(error.wireName()).integer(error.httpStatus());
       if (reasons != null) {
         reasons.accept(out);

@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.AttributeNames;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.router.dax.attributes.AttributeList;
 import dev.stator.router.dax.cbor.CborWriter;
@@ -75,7 +76,7 @@ final class MetadataMethods {
       var utf8 = Bytes.utf8(name);
       itemBytes += Math.max(1, utf8.length());
       if (itemBytes > Limits.ITEM_BYTES_MAX) {
-        throw RequestException.validation("Item size has exceeded the maximum allowed size");
+        throw RequestException.validation(ItemWriter.TOO_LARGE);
       }
       names.add(utf8);
     }

@@ -22,7 +22,7 @@ final class FailedChanges {
    * returns with status 200.
    */
   static int first(List<PlacedEvent> events, JoinedBytes response) {
-    try (var parser = JsonFactories.forTriggerResponse().createParser(response.open())) {
+    try (var parser = JsonFactories.TRIGGER_RESPONSE.createParser(response.open())) {
       var token = parser.nextToken();
       if (token != null && token != JsonToken.VALUE_NULL && token != JsonToken.START_OBJECT) {
         return ALL_FAILED;

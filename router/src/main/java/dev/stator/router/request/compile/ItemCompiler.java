@@ -7,6 +7,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.expression.UpdateExpression;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.model.key.IndexKeys;
 import dev.stator.model.key.Keyspace;
@@ -67,7 +68,7 @@ public final class ItemCompiler {
 
   public static void checkSize(Bytes item) {
     if (Items.size(item) > Limits.ITEM_BYTES_MAX) {
-      throw RequestException.validation("Item size has exceeded the maximum allowed size");
+      throw RequestException.validation(ItemWriter.TOO_LARGE);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.archive.text.GzipMembers;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -12,7 +13,6 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,9 @@ final class BodyReader {
 
   /** More than any single-item request usually has. */
   private static final int UNKNOWN_SIZE_RESERVE_AT = 3 << 19;
+
+  /** The header and the trailer. */
+  private static final int GZIP_BYTES_MIN = 18;
 
   private BodyReader() {}
 
@@ -112,11 +115,14 @@ final class BodyReader {
   }
 
   private static byte[] inflated(byte[] body, boolean gzip, RequestMemory memory) {
+    if (gzip && body.length < GZIP_BYTES_MIN) {
+      throw undecodable();
+    }
     // without a zlib header it is a raw stream, which some clients also call deflate
     var inflater = new Inflater(!gzip && !hasZlibHeader(body));
     try (var plain =
         gzip
-            ? new GZIPInputStream(new ByteArrayInputStream(body), 8192)
+            ? GzipMembers.ofBody(body)
             : new InflaterInputStream(new ByteArrayInputStream(body), inflater)) {
       return read(plain, -1, gzip ? announcedSize(body) : -1, memory);
     } catch (IOException e) {

@@ -9,6 +9,7 @@ import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
+import dev.stator.proto.json.NameTooLongException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>JSON of the wrong shape is rejected immediately. An invalid value of the right shape is not,
  * because DynamoDB reports other errors first. The first such error is kept, writing stops, and
- * only the shape of the remaining input is checked.
+ * only the shape of the remaining input is checked. Writing also stops as soon as an item or value
+ * is larger than any legal one.
  */
 final class AttributeValueReader {
   private static final String INVALID = "One or more parameter values were invalid: ";
@@ -36,6 +38,9 @@ final class AttributeValueReader {
    */
   private static final int DEPTH_MAX = 62;
 
+  /** A longer string or binary in a key is cut to this length, which is still far too long. */
+  private static final int KEY_VALUE_LENGTH_MAX = Limits.ITEM_BYTES_MAX / 16;
+
   private final ItemWriter writer;
   private final Rules rules;
   private @Nullable String invalid;
@@ -46,6 +51,8 @@ final class AttributeValueReader {
   private static final int FINDINGS_MAX = 1_000;
 
   private int depth;
+  private boolean inKey;
+  private @Nullable AttributeValueReader checker;
 
   /** The limit on maps and lists around a value. In an item, the attribute counts as one level. */
   private int depthMax = Limits.NESTING_LEVELS_MAX - 1;
@@ -69,7 +76,7 @@ final class AttributeValueReader {
    * InvalidValue}.
    */
   Object readItem(JsonParser parser, boolean nested) throws IOException {
-    begin();
+    begin(Limits.ITEM_BYTES_MAX);
     SerializationErrors.requireAttributes(parser.currentToken(), nested);
     writer.beginItem();
     attributes(parser);
@@ -79,9 +86,23 @@ final class AttributeValueReader {
     return result();
   }
 
+  /**
+   * Reads a key like {@link #readItem}. DynamoDB's error for an oversized key depends on the table.
+   * Such a key is therefore replaced by a small one that the table rejects with the same error.
+   */
+  Object readKey(JsonParser parser, boolean nested) throws IOException {
+    inKey = true;
+    try {
+      var key = readItem(parser, nested);
+      return writer.isTooLarge() ? writer.reset().beginItem().endItem().take() : key;
+    } finally {
+      inKey = false;
+    }
+  }
+
   /** Reads one attribute value; returns {@link dev.stator.model.Bytes} or {@link InvalidValue}. */
   Object readValue(JsonParser parser, boolean element) throws IOException {
-    begin();
+    begin(Limits.PLACEHOLDER_BYTES_MAX);
     value(parser, element);
     return result();
   }
@@ -99,8 +120,8 @@ final class AttributeValueReader {
     }
   }
 
-  private void begin() {
-    writer.reset();
+  private void begin(int sizeMax) {
+    writer.reset().limitSize(sizeMax);
     invalid = null;
     tooDeep = false;
   }
@@ -116,13 +137,21 @@ final class AttributeValueReader {
     boolean soundBefore = invalid == null;
     int count = 0;
     String name;
-    while ((name = parser.nextFieldName()) != null) {
+    while ((name = nextName(parser)) != null) {
       count++;
       attribute(parser, name);
-      if (soundBefore && invalid != null && rules == Rules.OLDER) {
+      if (soundBefore && invalid != null && rules == Rules.OLDER && !writer.isTooLarge()) {
         othersAfter(parser, name, invalid, count);
         return;
       }
+    }
+  }
+
+  private static @Nullable String nextName(JsonParser parser) throws IOException {
+    try {
+      return parser.nextFieldName();
+    } catch (NameTooLongException e) {
+      throw RequestException.validation(AttributeNames.TOO_LARGE);
     }
   }
 
@@ -131,7 +160,11 @@ final class AttributeValueReader {
       invalid = AttributeNames.fault(name);
     }
     if (invalid == null && !isTooDeep()) {
-      writer.name(name);
+      try {
+        writer.name(name);
+      } catch (RequestException e) {
+        noteRefusal(e);
+      }
     }
     if (parser.nextToken() == JsonToken.VALUE_NULL) {
       noteMalformed(NULL + ": " + name + " is null");
@@ -151,13 +184,13 @@ final class AttributeValueReader {
     int count = before;
     var others = another();
     String name;
-    while ((name = parser.nextFieldName()) != null) {
+    while ((name = nextName(parser)) != null) {
       count++;
-      others.begin();
+      others.begin(Limits.ITEM_BYTES_MAX);
       others.writer.beginItem();
       others.attribute(parser, name);
       tooDeep |= others.tooDeep;
-      if (others.invalid != null && findings.size() < FINDINGS_MAX) {
+      if (others.invalid != null && !others.writer.isTooLarge() && findings.size() < FINDINGS_MAX) {
         findings.put(name, others.invalid);
       }
     }
@@ -194,16 +227,18 @@ final class AttributeValueReader {
    */
   private void aside(JsonParser parser, String type) throws IOException {
     var second = another();
+    second.begin(Limits.ITEM_BYTES_MAX);
     second.content(parser, type);
     tooDeep |= second.tooDeep;
-    if (second.invalid != null) {
+    if (second.invalid != null && !second.writer.isTooLarge()) {
       note(second.invalid);
     }
   }
 
   /** Returns a reader that only validates input after an error. */
   private AttributeValueReader another() {
-    var reader = new AttributeValueReader(64, rules);
+    var reader = checker != null ? checker : new AttributeValueReader(64, rules);
+    checker = reader;
     reader.depth = depth;
     reader.depthMax = depthMax;
     return reader;
@@ -234,7 +269,11 @@ final class AttributeValueReader {
   private void string(JsonParser parser) throws IOException {
     var text = RequestReader.text(parser);
     if (invalid == null) {
-      writer.string(text);
+      try {
+        writer.string(text.substring(0, keptLength(text.length())));
+      } catch (RequestException e) {
+        noteRefusal(e);
+      }
     }
   }
 
@@ -251,25 +290,23 @@ final class AttributeValueReader {
 
   private void binary(JsonParser parser) throws IOException {
     var bytes = bytes(parser);
-    if (invalid == null) {
-      writer.binary(bytes, 0, bytes.length);
-    }
+    attempt(() -> writer.binary(bytes, 0, keptLength(bytes.length)));
+  }
+
+  private int keptLength(int length) {
+    return inKey && depth == 0 ? Math.min(length, KEY_VALUE_LENGTH_MAX) : length;
   }
 
   private void bool(JsonParser parser) throws IOException {
     boolean value = RequestReader.flag(parser, rules);
-    if (invalid == null) {
-      writer.bool(value);
-    }
+    attempt(() -> writer.bool(value));
   }
 
   private void nothing(JsonParser parser) throws IOException {
     if (!RequestReader.flag(parser, rules)) {
       note(INVALID + "Null attribute value types must have the value of true");
     }
-    if (invalid == null) {
-      writer.nothing();
-    }
+    attempt(writer::nothing);
   }
 
   private void map(JsonParser parser) throws IOException {
@@ -333,6 +370,7 @@ final class AttributeValueReader {
 
   private void set(JsonParser parser, ValueType type) throws IOException {
     SerializationErrors.requireList(parser.currentToken(), false);
+    boolean soundBefore = invalid == null;
     attempt(() -> writer.beginSet(type));
     var given = new ArrayList<String>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -347,13 +385,13 @@ final class AttributeValueReader {
         case NS -> number(text);
         default -> attempt(() -> writer.string(text));
       }
-      if (rules == Rules.OLDER) {
+      if (rules == Rules.OLDER && invalid == null && LegacyErrorMessages.showsMore(given)) {
         given.add(text);
       }
     }
-    var finding = attempt(writer::endSet);
-    if (finding != null && rules == Rules.OLDER) {
-      invalid = LegacyErrorMessages.set(type, given, finding);
+    attempt(writer::endSet);
+    if (soundBefore && invalid != null && rules == Rules.OLDER) {
+      invalid = LegacyErrorMessages.set(type, given, invalid);
     }
   }
 
@@ -376,7 +414,8 @@ final class AttributeValueReader {
   }
 
   /**
-   * Runs a write unless an error was found earlier, and records the writer's error.
+   * Runs a write unless an error was found earlier, and records the writer's error. Names and
+   * strings are so frequent that they do the same without a lambda.
    *
    * @return the new error, or null
    */
@@ -387,11 +426,15 @@ final class AttributeValueReader {
     try {
       write.run();
     } catch (RequestException e) {
-      if (e.code() != ErrorCode.VALIDATION) {
-        throw e;
-      }
-      invalid = e.text();
+      noteRefusal(e);
     }
     return invalid;
+  }
+
+  private void noteRefusal(RequestException e) {
+    if (e.code() != ErrorCode.VALIDATION) {
+      throw e;
+    }
+    invalid = e.text();
   }
 }

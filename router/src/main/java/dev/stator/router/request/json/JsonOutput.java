@@ -1,8 +1,11 @@
 package dev.stator.router.request.json;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.error.ErrorMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.nio.BufferOverflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +119,23 @@ public final class JsonOutput {
     pieces.flush();
   }
 
+  /** Returns the first bytes of the text, and stops rendering after them. */
+  Bytes prefix(int bytesMax) {
+    var prefix = ByteBuffer.allocate(bytesMax);
+    try {
+      writeTo(
+          new OutputStream() {
+            @Override
+            public void write(int value) {
+              prefix.put((byte) value);
+            }
+          });
+    } catch (BufferOverflowException _) {
+      // The prefix is complete.
+    }
+    return Bytes.wrap(prefix.array(), 0, prefix.position());
+  }
+
   public JsonOutput beginObject() {
     return opening('{');
   }
@@ -143,6 +163,11 @@ public final class JsonOutput {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     out.quoted(utf8, 0, utf8.length);
     return this;
+  }
+
+  /** A member with an error message, whose length is bounded. */
+  public JsonOutput message(String name, String message) {
+    return name(name).text(ErrorMessage.of(message));
   }
 
   public JsonOutput number(long value) {

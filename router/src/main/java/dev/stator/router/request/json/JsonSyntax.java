@@ -1,6 +1,7 @@
 package dev.stator.router.request.json;
 
-import dev.stator.proto.json.JsonFactories;
+import dev.stator.proto.json.NameTooLongException;
+import dev.stator.proto.json.RequestParsers;
 import java.io.IOException;
 
 /** Checks whether input is well-formed JSON. */
@@ -9,12 +10,14 @@ public final class JsonSyntax {
 
   /** Whether {@code body} is one JSON value and nothing else, within the limits of requests. */
   public static boolean isWellFormed(byte[] body) {
-    try (var parser = JsonFactories.REQUEST.createParser(body)) {
+    try (var parser = RequestParsers.SHARED.open(body, body.length)) {
       if (parser.nextToken() == null) {
         return false;
       }
       parser.skipChildren();
       return parser.nextToken() == null;
+    } catch (NameTooLongException e) {
+      return true; // The request already has the error for that name.
     } catch (IOException e) {
       return false;
     }

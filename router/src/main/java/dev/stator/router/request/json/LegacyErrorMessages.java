@@ -1,7 +1,7 @@
 package dev.stator.router.request.json;
 
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.item.ValueType;
-import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,19 +24,38 @@ public final class LegacyErrorMessages {
    * @param error the current message
    */
   static String number(String text, String error) {
-    if (text.isEmpty()) {
-      return error.replace(": ", "");
+    if (error.startsWith("Number ")) {
+      return outOfRange(text, error);
     }
-    if (!error.startsWith("Number ")) {
-      return error;
+    return text.isEmpty() ? error.replace(": ", "") : error;
+  }
+
+  /** Computes the scale and precision of a BigDecimal from its text, in linear time. */
+  private static String outOfRange(String text, String error) {
+    long scale = 0;
+    long precision = 0;
+    boolean inFraction = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == 'e' || c == 'E') {
+        long exponent = Long.parseLong(text, i + 1, text.length(), 10);
+        scale -= Math.clamp(exponent, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        break;
+      }
+      inFraction |= c == '.';
+      int digit = Character.digit(c, 10);
+      scale += digit >= 0 && inFraction ? 1 : 0;
+      precision += digit > 0 || (digit == 0 && precision > 0) ? 1 : 0;
     }
-    try {
-      var number = new BigDecimal(text);
-      boolean wrapsAround = (long) number.precision() - number.scale() == Integer.MAX_VALUE + 1L;
-      return wrapsAround ? UNDERFLOW : error;
-    } catch (NumberFormatException e) {
-      return "The parameter cannot be converted to a numeric value: " + text;
+    if (scale != (int) scale) {
+      return "The parameter cannot be converted to a numeric value: " + ErrorMessage.quote(text);
     }
+    return Math.max(precision, 1) - scale == Integer.MAX_VALUE + 1L ? UNDERFLOW : error;
+  }
+
+  /** Whether the message of {@link #set} could show another element after these. */
+  public static boolean showsMore(List<String> given) {
+    return given.size() < ErrorMessage.VALUE_CHARS_MAX;
   }
 
   /**
@@ -44,7 +63,7 @@ public final class LegacyErrorMessages {
    * @param error the current message
    */
   public static String set(ValueType type, List<String> given, String error) {
-    if (!error.endsWith("contains duplicates.")) {
+    if (!error.startsWith("One or more parameter values were invalid: Input collection ")) {
       return error;
     }
     return switch (type) {
@@ -77,6 +96,6 @@ public final class LegacyErrorMessages {
   }
 
   private static String collection(List<String> given) {
-    return INVALID + "Input collection [" + String.join(", ", given) + "]";
+    return INVALID + "Input collection [" + ErrorMessage.join(", ", given) + "]";
   }
 }

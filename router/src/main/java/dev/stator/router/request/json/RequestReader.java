@@ -4,7 +4,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
-import dev.stator.proto.json.JsonFactories;
+import dev.stator.model.item.BoundedNumbers;
+import dev.stator.proto.json.RequestParsers;
 import dev.stator.router.request.validation.Members;
 import dev.stator.router.request.validation.Shape;
 import java.io.IOException;
@@ -69,7 +70,7 @@ public final class RequestReader {
   }
 
   private Members request(byte[] body, Shape.Structure shape) {
-    try (var parser = JsonFactories.REQUEST.createParser(body, 0, length)) {
+    try (var parser = RequestParsers.SHARED.open(body, length)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw notJson();
       }
@@ -123,7 +124,10 @@ public final class RequestReader {
       case Shape.Flag _ -> flag(parser, rules);
       case Shape.Sequence sequence -> sequence(parser, sequence, element);
       case Shape.Dictionary dictionary -> dictionary(parser, dictionary, element);
-      case Shape.Item _ -> attributeValues().readItem(parser, element);
+      case Shape.Item item ->
+          item.isKey()
+              ? attributeValues().readKey(parser, element)
+              : attributeValues().readItem(parser, element);
       case Shape.AttributeValue _ -> attributeValues().readValue(parser, element);
       case Shape.Structure structure -> {
         if (token != JsonToken.START_OBJECT) {
@@ -192,7 +196,7 @@ public final class RequestReader {
       return -bound - 1;
     }
     // use the decimal text: the double nearest to 0.99999999999999999999 is 1
-    return Math.abs(value) < 1 ? 0L : parser.getDecimalValue().longValue();
+    return Math.abs(value) < 1 ? 0L : BoundedNumbers.decimal(parser.getText()).longValue();
   }
 
   private List<@Nullable Object> sequence(JsonParser parser, Shape.Sequence shape, boolean nested)

@@ -11,6 +11,7 @@ import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
+import dev.stator.model.write.UpdateSize;
 import dev.stator.router.request.validation.Members;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -73,6 +74,9 @@ public final class AttributeUpdates {
 
   private static @Nullable Bytes value(Members update) {
     var value = update.value("Value");
+    if (InvalidValue.TOO_LARGE.equals(value)) {
+      throw UpdateSize.refusal();
+    }
     if (value instanceof InvalidValue(var message)) {
       throw RequestException.validation(message);
     }

@@ -42,14 +42,13 @@ public record Reply(@Nullable ErrorCode error, JsonOutput body, Map<String, Stri
           .endObject();
     }
     return new Reply(
-        code, body.endArray().name(messageName(code)).text(exception.text()).endObject());
+        code, body.endArray().message(messageName(code), exception.text()).endObject());
   }
 
   public static Reply error(ErrorCode code, String message) {
-    var body =
-        new JsonOutput(128 + message.length()).beginObject().name("__type").text(code.type());
+    var body = new JsonOutput(256).beginObject().name("__type").text(code.type());
     if (!message.isEmpty()) {
-      body.name(messageName(code)).text(message);
+      body.message(messageName(code), message);
     }
     return new Reply(code, body.endObject());
   }
@@ -87,9 +86,9 @@ public record Reply(@Nullable ErrorCode error, JsonOutput body, Map<String, Stri
     var message = CONDITION_FAILED;
     if (existing != null) {
       body.name("Item").item(existing);
-      body.name("Message").text(message); // Released spelling, which raw HTTP clients may read.
+      body.message("Message", message); // Released spelling, which raw HTTP clients may read.
     }
-    body.name(messageName(code)).text(message);
+    body.message(messageName(code), message);
     return new Reply(code, body.endObject());
   }
 

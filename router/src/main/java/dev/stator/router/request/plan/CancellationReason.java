@@ -2,6 +2,7 @@ package dev.stator.router.request.plan;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.ErrorMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,10 @@ public record CancellationReason(Code code, @Nullable String message, @Nullable 
   public static final CancellationReason CONFLICT =
       new CancellationReason(
           Code.TRANSACTION_CONFLICT, "Transaction is ongoing for the item", null);
+
+  public CancellationReason {
+    message = message == null ? null : ErrorMessage.of(message);
+  }
 
   /** DynamoDB's reason codes. */
   public enum Code {

@@ -1,5 +1,6 @@
 package dev.stator.router.request.validation;
 
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Constraints {
   private static final int ERRORS_MAX = 10;
+  private static final String MEMBER = "member";
   private static final Pattern TABLE_ARN =
       Pattern.compile("arn:([^:]*):dynamodb:([^:]*):([^:]*):table/[a-zA-Z0-9_.-]{3,255}");
   private static final Pattern ACCOUNT = Pattern.compile("[0-9]{12}");
@@ -23,6 +25,21 @@ public final class Constraints {
   private final boolean quoting;
   private final BiPredicate<String, String> acceptsArnIn;
   private List<Violation> found = List.of();
+
+  /** A position in the request. A step can be a long name, so only a violation builds the text. */
+  private record Path(@Nullable Path parent, Object step) {
+    static final Path ROOT = new Path(null, "");
+
+    Path then(Object next) {
+      return new Path(this, next);
+    }
+
+    @Override
+    public String toString() {
+      var last = ErrorMessage.quote(step.toString());
+      return parent == null || parent.parent == null ? last : parent + "." + last;
+    }
+  }
 
   private Constraints(boolean quoting, BiPredicate<String, String> acceptsArnIn) {
     this.quoting = quoting;
@@ -42,7 +59,7 @@ public final class Constraints {
       BiPredicate<String, String> acceptsArnIn,
       Function<Object, String> json) {
     var constraints = new Constraints(quoting, acceptsArnIn);
-    constraints.structure("", members);
+    constraints.structure(Path.ROOT, members);
     var found = constraints.found;
     if (found.isEmpty()) {
       return;
@@ -65,7 +82,7 @@ public final class Constraints {
     var member = members.shape().member(name);
     var value = member == null ? null : members.get(member);
     if (member != null && value != null) {
-      constraints.value("", member.label(), member.shape(), value);
+      constraints.value(Path.ROOT.then(member.label()), member.shape(), value);
     }
     if (!constraints.found.isEmpty()) {
       throw refusal(constraints.found);
@@ -95,13 +112,13 @@ public final class Constraints {
             + String.join("; ", errors));
   }
 
-  private void structure(String prefix, Members members) {
+  private void structure(Path path, Members members) {
     var all = members.shape().members();
     for (int i = 0; i < all.size(); i++) {
       var member = all.get(i);
       var value = members.get(member);
       if (value != null) {
-        value(prefix, member.label(), member.shape(), value);
+        value(path.then(member.label()), member.shape(), value);
       } else if (member.required()) {
         if (member.shape().name().equals(TableNames.MANAGED)) {
           throw RequestException.validation(
@@ -109,23 +126,23 @@ public final class Constraints {
                   + member.name()
                   + "' is required but was not present in the request");
         }
-        error(prefix + member.label(), null, "Member must not be null");
+        error(path.then(member.label()), null, "Member must not be null");
       }
     }
   }
 
-  private void value(String prefix, String label, Shape shape, Object value) {
+  private void value(Path path, Shape shape, Object value) {
     switch (shape) {
-      case Shape.Text text -> text(prefix + label, text, (String) value);
-      case Shape.Numeric number -> number(prefix + label, number, value);
-      case Shape.Sequence sequence -> sequence(prefix + label, sequence, (List<?>) value);
-      case Shape.Dictionary dictionary -> dictionary(prefix + label, dictionary, (Map<?, ?>) value);
-      case Shape.Structure _ -> structure(prefix + label + ".", (Members) value);
+      case Shape.Text text -> text(path, text, (String) value);
+      case Shape.Numeric number -> number(path, number, value);
+      case Shape.Sequence sequence -> sequence(path, sequence, (List<?>) value);
+      case Shape.Dictionary dictionary -> dictionary(path, dictionary, (Map<?, ?>) value);
+      case Shape.Structure _ -> structure(path, (Members) value);
       case Shape.Flag _, Shape.Item _, Shape.AttributeValue _, Shape.Blob _ -> {}
     }
   }
 
-  private void text(String path, Shape.Text shape, String value) {
+  private void text(Path path, Shape.Text shape, String value) {
     var values = shape.values();
     if (values != null) {
       if (!values.contains(value)) {
@@ -152,14 +169,14 @@ public final class Constraints {
     return text.codePointCount(0, text.length());
   }
 
-  private void pattern(String path, @Nullable Pattern pattern, String value) {
+  private void pattern(Path path, @Nullable Pattern pattern, String value) {
     if (pattern != null && !pattern.matcher(value).matches()) {
       error(path, value, "Member must satisfy regular expression pattern: " + pattern);
     }
   }
 
   /** A table may be given by name or by ARN; the model bounds only the longer of both. */
-  private void tableOfItems(String path, String value) {
+  private void tableOfItems(Path path, String value) {
     if (value.isEmpty()) {
       bound(path, value, "Member must have length greater than or equal to 1");
       return;
@@ -173,7 +190,7 @@ public final class Constraints {
   }
 
   /** As above, for operations on the table itself. */
-  private void managedTable(String path, String value) {
+  private void managedTable(Path path, String value) {
     if (value.startsWith("arn:")) {
       length(path, TableNames.ARN_LENGTH, value.length(), value);
       return;
@@ -182,13 +199,13 @@ public final class Constraints {
     tableNamePattern(path, value);
   }
 
-  private void tableNamePattern(String path, String value) {
+  private void tableNamePattern(Path path, String value) {
     if (!TableNames.hasOnlyAllowedCharacters(value)) {
       error(path, value, "Member must satisfy regular expression pattern: " + TableNames.PATTERN);
     }
   }
 
-  private void number(String path, Shape.Numeric shape, Object value) {
+  private void number(Path path, Shape.Numeric shape, Object value) {
     if (value instanceof Long number) {
       Long min = shape.range().min();
       Long max = shape.range().max();
@@ -201,31 +218,32 @@ public final class Constraints {
     }
   }
 
-  private void sequence(String path, Shape.Sequence shape, List<?> list) {
+  private void sequence(Path path, Shape.Sequence shape, List<?> list) {
     length(path, shape.length(), list.size(), new ErrorValueFormatter(shape, list));
     elements(path, shape, list);
   }
 
-  private void elements(String path, Shape.Sequence shape, List<?> list) {
+  private void elements(Path path, Shape.Sequence shape, List<?> list) {
     for (int i = 0; i < list.size(); i++) {
       var element = list.get(i);
       if (element == null) {
         rejectNullInBatch(path, shape.name());
-        error(path + "." + (i + 1) + ".member", null, "Member must not be null");
+        error(path.then(i + 1).then(MEMBER), null, "Member must not be null");
       } else {
-        value(path + "." + (i + 1) + ".", "member", shape.element(), element);
+        value(path.then(i + 1).then(MEMBER), shape.element(), element);
       }
     }
   }
 
   /** A null in a batch's list has its own message. */
-  private static void rejectNullInBatch(String path, String list) {
+  private static void rejectNullInBatch(Path path, String list) {
     if (list.equals("WriteRequests")) {
       throw RequestException.validation(
           "The batch write request list for a table cannot be null or empty");
     }
     if (list.equals("KeyList")) {
-      var table = path.substring("requestItems.".length(), path.lastIndexOf(".member."));
+      var text = path.toString();
+      var table = text.substring("requestItems.".length(), text.lastIndexOf(".member."));
       throw RequestException.validation(
           "The list of keys in RequestItems for BatchGetItem may not contain null or empty values: "
               + table
@@ -233,7 +251,7 @@ public final class Constraints {
     }
   }
 
-  private void dictionary(String path, Shape.Dictionary shape, Map<?, ?> map) {
+  private void dictionary(Path path, Shape.Dictionary shape, Map<?, ?> map) {
     var shown = new ErrorValueFormatter(shape, map);
     length(path, shape.length(), map.size(), shown);
     var key = (Shape.Text) shape.key();
@@ -242,15 +260,15 @@ public final class Constraints {
     }
     if (shape.value() instanceof Shape.Sequence list) {
       listLengths(path, shown, list.length(), map.values());
-      map.forEach((name, value) -> elements(path + "." + name + ".member", list, (List<?>) value));
+      map.forEach((name, value) -> elements(path.then(name).then(MEMBER), list, (List<?>) value));
     } else {
-      map.forEach((name, value) -> value(path + "." + name + ".", "member", shape.value(), value));
+      map.forEach((name, value) -> value(path.then(name).then(MEMBER), shape.value(), value));
     }
   }
 
   /** Reports one error for all invalid table names in a map. */
   private void tableNames(
-      String path, ErrorValueFormatter map, Collection<?> names, boolean withAccount) {
+      Path path, ErrorValueFormatter map, Collection<?> names, boolean withAccount) {
     for (var name : names) {
       var fault = faultOfTable((String) name, withAccount);
       if (fault != null) {
@@ -289,7 +307,7 @@ public final class Constraints {
 
   /** Reports one error for all lists in a map that are too short or too long. */
   private void listLengths(
-      String path, ErrorValueFormatter map, Shape.Range range, Collection<?> lists) {
+      Path path, ErrorValueFormatter map, Shape.Range range, Collection<?> lists) {
     Long min = range.min();
     Long max = range.max();
     if (min == null || max == null) {
@@ -311,7 +329,7 @@ public final class Constraints {
     }
   }
 
-  private void length(String path, Shape.Range range, int length, Object value) {
+  private void length(Path path, Shape.Range range, int length, Object value) {
     Long min = range.min();
     Long max = range.max();
     if (min != null && length < min) {
@@ -322,7 +340,7 @@ public final class Constraints {
     }
   }
 
-  private void lengthError(String path, Object value, String constraint) {
+  private void lengthError(Path path, Object value, String constraint) {
     if (value instanceof String) {
       error(path, value, constraint);
     } else {
@@ -331,20 +349,20 @@ public final class Constraints {
   }
 
   /** Reports a bound that a number, an element count or an empty name violates. */
-  private void bound(String path, Object value, String constraint) {
-    note(new Violation(path, value, quoting, constraint, true));
+  private void bound(Path path, Object value, String constraint) {
+    note(path, value, constraint, /* ofBounds= */ true);
   }
 
-  private void error(String path, @Nullable Object value, String constraint) {
-    note(new Violation(path, value, quoting, constraint, false));
+  private void error(Path path, @Nullable Object value, String constraint) {
+    note(path, value, constraint, /* ofBounds= */ false);
   }
 
-  private void note(Violation violation) {
+  private void note(Path path, @Nullable Object value, String constraint, boolean ofBounds) {
     if (found.isEmpty()) {
       found = new ArrayList<>();
     }
     if (found.size() < ERRORS_MAX) {
-      found.add(violation);
+      found.add(new Violation(path.toString(), value, quoting, constraint, ofBounds));
     }
   }
 }

@@ -1,14 +1,13 @@
 package dev.stator.router.request.validation;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.ValueType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.StringJoiner;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a request value as DynamoDB does in its error messages. */
@@ -19,103 +18,127 @@ record ErrorValueFormatter(Shape shape, @Nullable Object value) {
 
   @Override
   public String toString() {
-    return switch (value) {
-      case null -> "null";
-      case List<?> list when shape instanceof Shape.Sequence of -> list(of, list);
-      case Map<?, ?> map when shape instanceof Shape.Dictionary of -> dictionary(of, map);
-      case Members members -> structure(members);
-      case Bytes item when shape instanceof Shape.Item -> item(item);
-      case Bytes content -> attributeValue(new ItemReader(content));
-      case InvalidValue _ -> NO_VALUE;
-      case Object other -> other.toString();
-    };
+    var out = new ErrorMessage();
+    write(shape, value, out);
+    return out.toString();
   }
 
-  private static String list(Shape.Sequence shape, List<?> list) {
-    var text = new StringJoiner(", ", "[", "]");
-    list.forEach(element -> text.add(new ErrorValueFormatter(shape.element(), element).toString()));
-    return text.toString();
-  }
-
-  private static String dictionary(Shape.Dictionary shape, Map<?, ?> map) {
-    var text = new StringJoiner(", ", "{", "}");
-    map.forEach(
-        (key, value) -> text.add(key + "=" + new ErrorValueFormatter(shape.value(), value)));
-    return text.toString();
-  }
-
-  private static String structure(Members members) {
-    var text = new StringJoiner(", ", members.shape().name() + "(", ")");
-    for (var member : members.shape().members()) {
-      text.add(member.label() + "=" + new ErrorValueFormatter(member.shape(), members.get(member)));
+  private static void write(Shape shape, @Nullable Object value, ErrorMessage out) {
+    switch (value) {
+      case null -> out.append("null");
+      case List<?> list when shape instanceof Shape.Sequence of -> {
+        var elements = list.iterator();
+        repeat("[", list.size(), "]", out, () -> write(of.element(), elements.next(), out));
+      }
+      case Map<?, ?> map when shape instanceof Shape.Dictionary of -> dictionary(of, map, out);
+      case Members members -> structure(members, out);
+      case Bytes item when shape instanceof Shape.Item -> {
+        var reader = new ItemReader(item);
+        attributes(reader, reader.enterItem(), out);
+      }
+      case Bytes content -> attributeValue(new ItemReader(content), out);
+      case InvalidValue _ -> out.append(NO_VALUE);
+      case Object other -> out.append(other.toString());
     }
-    return text.toString();
   }
 
-  private static String item(Bytes item) {
-    var reader = new ItemReader(item);
-    return attributes(reader, reader.enterItem());
-  }
-
-  private static String attributes(ItemReader reader, int count) {
-    var text = new StringJoiner(", ", "{", "}");
-    for (int left = count; left > 0; left--) {
-      reader.readName();
-      text.add(reader.text() + "=" + attributeValue(reader));
+  /** Writes {@code count} elements with commas between them, or as many as are shown. */
+  private static void repeat(
+      String opening, int count, String closing, ErrorMessage out, Runnable element) {
+    out.append(opening);
+    for (int i = 0; i < count && !out.isFull(); i++) {
+      out.append(i == 0 ? "" : ", ");
+      element.run();
     }
-    return text.toString();
+    out.append(closing);
+  }
+
+  private static void dictionary(Shape.Dictionary shape, Map<?, ?> map, ErrorMessage out) {
+    var entries = map.entrySet().iterator();
+    repeat(
+        "{",
+        map.size(),
+        "}",
+        out,
+        () -> {
+          var entry = entries.next();
+          write(shape.value(), entry.getValue(), out.append((String) entry.getKey()).append("="));
+        });
+  }
+
+  private static void structure(Members members, ErrorMessage out) {
+    var all = members.shape().members();
+    var each = all.iterator();
+    repeat(
+        members.shape().name() + "(",
+        all.size(),
+        ")",
+        out,
+        () -> {
+          var member = each.next();
+          write(member.shape(), members.get(member), out.append(member.label()).append("="));
+        });
+  }
+
+  private static void attributes(ItemReader reader, int count, ErrorMessage out) {
+    repeat(
+        "{",
+        count,
+        "}",
+        out,
+        () -> {
+          reader.readName();
+          attributeValue(reader, out.append(reader.content()).append("="));
+        });
   }
 
   /** DynamoDB's format includes some types that its API does not offer. */
-  private static String attributeValue(ItemReader reader) {
+  private static void attributeValue(ItemReader reader, ErrorMessage out) {
     var type = reader.type();
-    var content = content(reader, type);
-    return NO_VALUE.replace(member(type) + "=null", member(type) + "=" + content);
+    var label = member(type) + "=";
+    int start = NO_VALUE.indexOf(label) + label.length();
+    content(reader, type, out.append(NO_VALUE.substring(0, start)));
+    out.append(NO_VALUE.substring(start + "null".length()));
   }
 
   private static String member(ValueType type) {
     return type.name().substring(0, 1).toLowerCase(Locale.ROOT) + type.name().substring(1);
   }
 
-  private static String content(ItemReader reader, ValueType type) {
-    return switch (type) {
-      case M -> attributes(reader, reader.enter());
-      case L -> elements(reader, ErrorValueFormatter::attributeValue);
+  private static void content(ItemReader reader, ValueType type, ErrorMessage out) {
+    switch (type) {
+      case M -> attributes(reader, reader.enter(), out);
+      case L -> repeat("[", reader.enter(), "]", out, () -> attributeValue(reader, out));
       case SS, NS, BS ->
-          elements(
-              reader,
-              set -> {
-                set.readElement();
-                return scalar(set, type);
+          repeat(
+              "[",
+              reader.enter(),
+              "]",
+              out,
+              () -> {
+                reader.readElement();
+                scalar(reader, type, out);
               });
-      case BOOL -> Boolean.toString(reader.readBool());
+      case BOOL -> out.append(Boolean.toString(reader.readBool()));
       case NULL -> {
         reader.skip();
-        yield "true";
+        out.append("true");
       }
       case S, N, B -> {
         reader.readScalar();
-        yield scalar(reader, type);
+        scalar(reader, type, out);
       }
-    };
+    }
   }
 
-  private static String scalar(ItemReader reader, ValueType type) {
-    return switch (type) {
-      case N, NS -> reader.number().toString();
+  private static void scalar(ItemReader reader, ValueType type, ErrorMessage out) {
+    switch (type) {
+      case N, NS -> out.append(reader.number().toString());
       case B, BS -> {
         int length = reader.contentLength();
-        yield "java.nio.HeapByteBuffer[pos=0 lim=" + length + " cap=" + length + "]";
+        out.append("java.nio.HeapByteBuffer[pos=0 lim=" + length + " cap=" + length + "]");
       }
-      default -> reader.text();
-    };
-  }
-
-  private static String elements(ItemReader reader, Function<ItemReader, String> element) {
-    var text = new StringJoiner(", ", "[", "]");
-    for (int left = reader.enter(); left > 0; left--) {
-      text.add(element.apply(reader));
+      default -> out.append(reader.content());
     }
-    return text.toString();
   }
 }

@@ -35,7 +35,11 @@ public sealed interface Shape {
   record Dictionary(String name, Range length, Shape key, Shape value) implements Shape {}
 
   /** A map of attributes by name, read as one encoded item. */
-  record Item(String name) implements Shape {}
+  record Item(String name) implements Shape {
+    public boolean isKey() {
+      return name.equals("Key");
+    }
+  }
 
   /** One attribute value, read as its encoding. */
   record AttributeValue(String name) implements Shape {}

@@ -1,5 +1,6 @@
 package dev.stator.router.request.validation;
 
+import dev.stator.model.error.ErrorMessage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,10 @@ record Violation(
   }
 
   private String text(Function<Object, String> show) {
-    var shown = !quoting ? "" : value == null ? "null " : "'" + show.apply(value) + "' ";
+    var shown =
+        !quoting
+            ? ""
+            : value == null ? "null " : "'" + ErrorMessage.quote(show.apply(value)) + "' ";
     return "Value " + shown + "at '" + path + "' failed to satisfy constraint: " + constraint;
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.security.iam;
 
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.security.iam.query.Xml;
 import dev.stator.router.security.identity.entity.IamError;
@@ -33,7 +34,10 @@ public final class QueryReply {
     var type = error.httpStatus() < 500 ? "Sender" : "Receiver";
     var out = new Xml();
     Runnable members =
-        () -> out.value("Type", type).value("Code", error.wireName()).value("Message", message);
+        () ->
+            out.value("Type", type)
+                .value("Code", error.wireName())
+                .value("Message", ErrorMessage.of(message));
     out.root(
         "ErrorResponse",
         request.service().namespace(),

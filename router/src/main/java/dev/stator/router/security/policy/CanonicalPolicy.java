@@ -27,7 +27,7 @@ public final class CanonicalPolicy {
    */
   public static String of(String document) {
     var text = new StringWriter();
-    try (var json = JsonFactories.POLICY.createGenerator(text)) {
+    try (var json = JsonFactories.STANDARD.createGenerator(text)) {
       write(json, policy(document));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

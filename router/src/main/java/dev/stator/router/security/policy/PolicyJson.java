@@ -35,7 +35,7 @@ final class PolicyJson {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(json)) {
       throw new MalformedPolicyException("The policy contains an unpaired surrogate character.");
     }
-    try (var parser = JsonFactories.POLICY.createParser(json)) {
+    try (var parser = JsonFactories.STANDARD.createParser(json)) {
       if (parser.nextToken() == null) {
         throw new MalformedPolicyException("The policy is empty.");
       }

@@ -162,6 +162,24 @@ class HttpEndpointTest {
   }
 
   @Test
+  void manyEmptyGzipMembersAreRead() throws Exception {
+    var empty = new ByteArrayOutputStream();
+    new GZIPOutputStream(empty).close();
+    var body = new ByteArrayOutputStream();
+    for (int i = 0; i < 20_000; i++) {
+      empty.writeTo(body);
+    }
+    try (var out = new GZIPOutputStream(body)) {
+      out.write(bytes("{}"));
+    }
+    assertEquals(LIST, post(body.toByteArray(), "Content-Encoding", "gzip").body());
+
+    byte[] truncated = java.util.Arrays.copyOf(body.toByteArray(), body.size() - 1);
+    assertEquals(500, post(truncated, "Content-Encoding", "gzip").statusCode());
+    assertEquals(500, post(bytes("{}" + " ".repeat(30)), "Content-Encoding", "gzip").statusCode());
+  }
+
+  @Test
   void hugeBodiesAreRefused() throws Exception {
     var bomb = new ByteArrayOutputStream();
     try (var out = new GZIPOutputStream(bomb)) {

@@ -28,6 +28,15 @@ class LimitsTest {
   }
 
   @Test
+  void inputFarBeyondTheLimitGetsTheSameErrors() {
+    put("'a':{'L':[" + "{'L':[]},".repeat(ITEM_BYTES_MAX) + "{'L':[]}]}")
+        .invalid("Item size has exceeded the maximum allowed size");
+    put("'a':{'NS':[" + "'1',".repeat(2 * ITEM_BYTES_MAX) + "'1']}")
+        .invalidAtOnce(
+            "One or more parameter values were invalid: Input collection contains duplicates.");
+  }
+
+  @Test
   void updatesMakeItemsNoLarger() {
     put("'a':{'S':'" + "x".repeat(ITEM_BYTES_MAX - 20) + "'}").is("{}");
     set("b", "x".repeat(15)).is("{}");

@@ -3,7 +3,7 @@ package dev.stator.client.data.migrate.stream;
 import dev.stator.client.data.migrate.state.Checkpoints;
 import dev.stator.client.data.migrate.state.MigrationState.Cursor;
 import dev.stator.client.data.migrate.state.MigrationState.ShardPosition;
-import java.math.BigInteger;
+import dev.stator.model.item.BoundedNumbers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +153,9 @@ final class ShardReader {
   private ShardPosition skipTrimmed(String shardId, ShardPosition position) {
     String oldest = trimPoints.get(shardId);
     return oldest != null
-            && new BigInteger(oldest).compareTo(new BigInteger(position.sequenceNumber())) > 0
+            && BoundedNumbers.integer(oldest)
+                    .compareTo(BoundedNumbers.integer(position.sequenceNumber()))
+                > 0
         ? position.at(oldest, position.millis())
         : position;
   }

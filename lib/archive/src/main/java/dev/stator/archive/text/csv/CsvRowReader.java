@@ -8,6 +8,7 @@ import dev.stator.archive.text.Row;
 import dev.stator.archive.text.RowReader;
 import dev.stator.archive.text.csv.CsvRecords.CsvRow;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.ItemWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -75,7 +76,7 @@ abstract class CsvRowReader extends RowReader {
       throw RequestException.validation(
           row.cells().size() == CsvRecords.COLUMNS_MAX
               ? "The row has more than " + CsvRecords.COLUMNS_MAX + " columns"
-              : ItemBuilder.TOO_LARGE);
+              : ItemWriter.TOO_LARGE);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.stator.archive.text.csv;
 import dev.stator.archive.text.ItemSink;
 import dev.stator.archive.text.json.JsonItemWriter;
 import dev.stator.model.Bytes;
+import dev.stator.model.item.BoundedNumbers;
 import dev.stator.model.item.DecimalNumber;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.Items;
@@ -15,7 +16,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -164,7 +164,7 @@ public final class CsvSink implements ItemSink {
   /** Trailing zeros count, because a spreadsheet would save such a number with an exponent. */
   private String number(DecimalNumber number) {
     String text = number.toString();
-    return forSpreadsheet && new BigDecimal(text).precision() > SPREADSHEET_DIGITS_MAX
+    return forSpreadsheet && BoundedNumbers.decimal(text).precision() > SPREADSHEET_DIGITS_MAX
         ? "'" + text
         : text;
   }

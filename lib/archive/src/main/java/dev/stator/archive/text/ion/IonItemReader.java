@@ -6,6 +6,7 @@ import dev.stator.archive.text.ItemBuilder;
 import dev.stator.archive.text.Row;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.BoundedNumbers;
 import dev.stator.model.item.ValueType;
 import java.math.BigDecimal;
 import java.util.Locale;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts top-level Ion values to items. */
 final class IonItemReader {
   static final String SET_ANNOTATION = "$dynamodb_";
-
-  /** Allows 38 digits and many trailing zeros. Printing a much longer number would be slow. */
-  private static final int NUMBER_BITS_MAX = 4096;
 
   private final ItemBuilder item;
   private final boolean wrapperOptional;
@@ -103,10 +101,7 @@ final class IonItemReader {
   }
 
   private void number(BigDecimal value) {
-    if (value.unscaledValue().bitLength() > NUMBER_BITS_MAX) {
-      throw RequestException.validation(
-          "Attempting to store more than 38 significant digits in a Number");
-    }
+    BoundedNumbers.checkDigits(value.unscaledValue());
     item.number(value.toString());
   }
 

@@ -12,6 +12,7 @@ import dev.stator.archive.text.Row;
 import dev.stator.archive.text.RowReader;
 import dev.stator.archive.text.TextInput;
 import dev.stator.model.bulkput.ConditionText;
+import dev.stator.model.item.ItemWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -86,7 +87,7 @@ public final class IonSource extends RowReader implements PutSource {
    * An import skips a value that it cannot parse. A bulk put stops, unless it is only too large.
    */
   private Row unparsable(String reason) {
-    return new Row.Bad(line(), reason, puts != null && !reason.equals(ItemBuilder.TOO_LARGE));
+    return new Row.Bad(line(), reason, puts != null && !reason.equals(ItemWriter.TOO_LARGE));
   }
 
   public static boolean isBinary(FileInput input) throws IOException {
@@ -168,7 +169,7 @@ public final class IonSource extends RowReader implements PutSource {
   private static String describe(RuntimeException error) {
     if (error instanceof OversizedValueException
         || error.getCause() instanceof OversizedValueException) {
-      return ItemBuilder.TOO_LARGE;
+      return ItemWriter.TOO_LARGE;
     }
     String message = error.getMessage();
     return message == null
@@ -195,7 +196,7 @@ public final class IonSource extends RowReader implements PutSource {
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
       if (input.bytesRead() - valueStart > 2L * BINARY_VALUE_BYTES_MAX) {
-        throw new MalformedFileException(ItemBuilder.TOO_LARGE);
+        throw new MalformedFileException(ItemWriter.TOO_LARGE);
       }
       int count = input.readNBytes(buffer, offset, length);
       if (count > 0 || length == 0) {

@@ -173,7 +173,7 @@ final class IonTextSplitter {
       text.append(advance());
     }
     if (text.length() > VALUE_CHARS_MAX) {
-      problem = ItemBuilder.TOO_LARGE;
+      problem = ItemWriter.TOO_LARGE;
     }
   }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import dev.stator.archive.text.ItemBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
 import java.io.IOException;
 import java.util.Arrays;
@@ -203,7 +204,7 @@ public final class JsonItemReader {
     String message = String.valueOf(error.getOriginalMessage());
     if (error instanceof StreamConstraintsException) {
       return message.startsWith("String")
-          ? ItemBuilder.TOO_LARGE
+          ? ItemWriter.TOO_LARGE
           : message.replaceFirst(", from `.*`", "");
     }
     if (error instanceof JsonEOFException || message.startsWith("Unexpected end-of-input")) {

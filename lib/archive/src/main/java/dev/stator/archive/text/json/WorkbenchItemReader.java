@@ -6,6 +6,7 @@ import dev.stator.archive.text.GroupedNotices;
 import dev.stator.archive.text.ItemBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
 import dev.stator.proto.json.JsonFactories;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class WorkbenchItemReader {
           out.copyCurrentEvent(json);
         }
         if (text.getBuffer().length() > CONTENT_CHARS_MAX) {
-          throw RequestException.validation(ItemBuilder.TOO_LARGE);
+          throw RequestException.validation(ItemWriter.TOO_LARGE);
         }
       } while (json.getParsingContext().getNestingDepth() > outerDepth && json.nextToken() != null);
     }

@@ -41,6 +41,16 @@ class InputLimitsTest {
 
   private static final String BINARY_ITEM = "d58ad38b8161";
 
+  @Test
+  void readsManyEmptyGzipMembers() throws IOException {
+    byte[] member = compress(GZIP, LINE.getBytes(UTF_8));
+    var members = new byte[20_000][];
+    Arrays.fill(members, compress(GZIP, new byte[0]));
+    members[0] = member;
+    members[members.length - 1] = member;
+    assertRows(readJson(concat(members), GZIP), ITEM, ITEM);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"GZIP", "ZSTD"})
   void readsJoinedMembersAndReportsADamagedOne(Compression compression) throws IOException {

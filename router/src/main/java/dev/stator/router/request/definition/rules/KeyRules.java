@@ -1,6 +1,7 @@
 package dev.stator.router.request.definition.rules;
 
 import dev.stator.model.definition.KeyElement;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
@@ -158,6 +159,6 @@ public final class KeyRules {
   }
 
   private static String list(Collection<String> names) {
-    return "[" + String.join(", ", names) + "]";
+    return "[" + ErrorMessage.join(", ", names) + "]";
   }
 }

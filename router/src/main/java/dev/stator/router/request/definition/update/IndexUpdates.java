@@ -4,6 +4,7 @@ import dev.stator.model.definition.IndexDefinition;
 import dev.stator.model.definition.TableDefinition;
 import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.ErrorMessage;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.KeyType;
 import dev.stator.router.request.definition.rules.IndexRules;
@@ -220,7 +221,7 @@ final class IndexUpdates {
     }
     if (!missing.isEmpty()) {
       throw InvalidParameter.because(
-          "ProvisionedThroughput must be specified for index: " + String.join(",", missing));
+          "ProvisionedThroughput must be specified for index: " + ErrorMessage.join(",", missing));
     }
   }
 }

@@ -104,8 +104,8 @@ final class BulkOperations {
     if (failure != null && job.ended()) {
       boolean cancelled = job.state() == DataJob.State.CANCELLED;
       out.name("FailureCode").text(cancelled ? "RequestCancelled" : failure.code());
-      out.name("FailureMessage")
-          .text(cancelled ? "The bulk operation was cancelled." : failure.message());
+      out.message(
+          "FailureMessage", cancelled ? "The bulk operation was cancelled." : failure.message());
     }
     return Reply.ok(out.endObject().endObject());
   }

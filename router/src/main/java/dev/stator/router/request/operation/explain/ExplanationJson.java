@@ -24,7 +24,7 @@ final class ExplanationJson {
     if (error != null) {
       out.name("Error").beginObject().name("Code").text(error.code().wireName());
       boolean notJson = error.code() == ErrorCode.SERIALIZATION && error.text().isEmpty();
-      out.name("Message").text(notJson ? "The request is not a JSON object" : error.text());
+      out.message("Message", notJson ? "The request is not a JSON object" : error.text());
       out.endObject();
     }
     out.name("Checks").beginArray();

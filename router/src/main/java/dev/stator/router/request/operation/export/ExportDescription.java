@@ -74,7 +74,7 @@ final class ExportDescription {
     var failure = job.failure();
     if (failure != null) {
       time(out, "EndTime", job.endedMillis());
-      out.name("FailureCode").text(failure.code()).name("FailureMessage").text(failure.message());
+      out.name("FailureCode").text(failure.code()).message("FailureMessage", failure.message());
       return;
     }
     time(out, "EndTime", Long.parseLong(job.attribute(ExportSpec.END_MILLIS)));

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.item;
 
+import dev.stator.model.item.InvalidValue;
 import dev.stator.router.request.compile.ItemCompiler;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.Executed;
@@ -25,12 +26,14 @@ public final class PutItem implements OperationHandler {
   public static Executed<WritePlan, WriteResult> execute(Call call) {
     var request = call.members();
     var returnValues = SingleWrite.oldValuesOnly(request);
-    var item = request.item("Item");
+    if (!InvalidValue.TOO_LARGE.equals(request.value("Item"))) {
+      var _ = request.item("Item"); // Only the size is reported after the table's lookup.
+    }
     var expressions = RequestExpressions.of(request, call.expressions(), EXPRESSIONS, LEGACY);
     var condition = expressions.writeCondition();
     expressions.rejectUnused();
     var options = SingleWrite.options(request, condition, returnValues);
-    var plan = ItemCompiler.put(call.table(ItemAction.PUT_ITEM), item, options);
+    var plan = ItemCompiler.put(call.table(ItemAction.PUT_ITEM), request.item("Item"), options);
     return new Executed<>(plan, call.execute(plan));
   }
 }

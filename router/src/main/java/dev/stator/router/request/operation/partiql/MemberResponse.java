@@ -46,7 +46,7 @@ record MemberResponse(
   void write(JsonOutput out) {
     out.beginObject();
     if (errorCode != null) {
-      out.name("Error").beginObject().name("Code").text(errorCode).name("Message").text(message);
+      out.name("Error").beginObject().name("Code").text(errorCode).message("Message", message);
     }
     if (item != null) {
       out.name("Item").item(item);

@@ -33,6 +33,9 @@ record StatementRequest(
     var given = members.elements("Parameters");
     var parameters = new ArrayList<Bytes>(given.size());
     for (var parameter : given) {
+      if (InvalidValue.TOO_LARGE.equals(parameter)) {
+        throw StatementBinder.parametersTooLarge();
+      }
       if (parameter instanceof InvalidValue(var message)) {
         throw RequestException.validation(message);
       }

@@ -12,7 +12,7 @@ public final class AutoScalingErrors {
     var sent = code == ErrorCode.INTERNAL_SERVER_ERROR ? ErrorCode.INTERNAL_SERVICE : code;
     var body = new JsonOutput().beginObject().name("__type").text(sent.wireName());
     if (!message.isEmpty()) {
-      body.name("Message").text(message);
+      body.message("Message", message);
     }
     return new Reply(sent, body.endObject());
   }

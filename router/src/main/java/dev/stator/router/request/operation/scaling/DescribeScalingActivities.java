@@ -76,7 +76,7 @@ final class DescribeScalingActivities implements OperationHandler {
   private static void writeStatus(JsonOutput out, String change, String code, String message) {
     out.name("Description").text("Setting " + change);
     out.name("StatusCode").text(code);
-    out.name("StatusMessage").text(message);
+    out.message("StatusMessage", message);
   }
 
   private static void writeNotScaled(JsonOutput out, ScalingActivity activity) {

@@ -98,7 +98,7 @@ final class Imports {
     var failure = job.failure();
     if (failure != null && job.state() == DataJob.State.FAILED) {
       out.name("FailureCode").text(failure.code());
-      out.name("FailureMessage").text(failure.message());
+      out.message("FailureMessage", failure.message());
     }
     return Reply.ok(out.endObject().endObject());
   }

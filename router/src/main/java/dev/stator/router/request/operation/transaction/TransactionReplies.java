@@ -23,7 +23,7 @@ public final class TransactionReplies {
     var out = JsonOutput.forItems(0).beginObject().name("__type").text(error.type());
     out.name("CancellationReasons").beginArray();
     reasons.forEach(reason -> write(out, reason));
-    out.endArray().name("Message").text(cancellationMessage(reasons));
+    out.endArray().message("Message", cancellationMessage(reasons));
     return new Reply(error, out.endObject());
   }
 
@@ -40,7 +40,7 @@ public final class TransactionReplies {
     }
     var message = reason.message();
     if (message != null) {
-      out.name("Message").text(message);
+      out.message("Message", message);
     }
     out.endObject();
   }

@@ -41,11 +41,15 @@ public final class StatementBinder {
       bytes += Items.valueSize(parameter);
     }
     if (bytes > Limits.PLACEHOLDER_BYTES_MAX) {
-      throw RequestException.validation(
-          "The parameters of a statement must not take more than 2 MB together");
+      throw parametersTooLarge();
     }
     checkTarget(parsed.statement());
     return new StatementBinder(parameters).bind(parsed.statement());
+  }
+
+  public static RequestException parametersTooLarge() {
+    return RequestException.validation(
+        "The parameters of a statement must not take more than 2 MB together");
   }
 
   private static void checkTarget(Statement statement) {

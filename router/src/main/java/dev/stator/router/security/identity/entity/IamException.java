@@ -1,5 +1,7 @@
 package dev.stator.router.security.identity.entity;
 
+import dev.stator.model.error.ErrorMessage;
+
 /** A rejected IAM or STS request. */
 public final class IamException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -7,7 +9,7 @@ public final class IamException extends RuntimeException {
   private final IamError error;
 
   IamException(IamError error, String message) {
-    super(message, null, false, false);
+    super(ErrorMessage.of(message), null, false, false);
     this.error = error;
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.security.policy.condition;
 
+import dev.stator.model.item.BoundedNumbers;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -25,7 +26,7 @@ final class Scalars {
   private Scalars() {}
 
   static @Nullable BigDecimal number(String text) {
-    return NUMBER.matcher(text).matches() ? new BigDecimal(text) : null;
+    return NUMBER.matcher(text).matches() ? BoundedNumbers.decimal(text) : null;
   }
 
   /** Parses an ISO 8601 date or time, in UTC unless it has an offset, or seconds since 1970. */
