@@ -42,6 +42,7 @@ import java.util.Set;
  * @param metrics where this member registers its collectors
  * @param security the certificates and keys of this process
  * @param objectStore where backups, exports and imports are stored
+ * @param sharedProcess whether all nodes of the cluster run in this process (local mode)
  */
 public record ControlPlaneConfig(
     Path data,
@@ -67,7 +68,8 @@ public record ControlPlaneConfig(
     boolean durable,
     CollectorRegistry metrics,
     Security security,
-    ObjectStoreConfig objectStore) {
+    ObjectStoreConfig objectStore,
+    boolean sharedProcess) {
   public static final Duration STREAM_RETENTION = Duration.ofHours(24);
 
   public ControlPlaneConfig {

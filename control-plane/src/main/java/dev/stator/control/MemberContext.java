@@ -52,7 +52,11 @@ record MemberContext(
     var client = new MemberClient(config.memberId(), channels::to);
     var history = new MapHistory();
     var reports =
-        new NodeReports(System::nanoTime, System::currentTimeMillis, config.electionTimeout());
+        new NodeReports(
+            System::nanoTime,
+            System::currentTimeMillis,
+            config.electionTimeout(),
+            config.sharedProcess());
     var clock =
         new ClusterClock(
             System::currentTimeMillis,

@@ -243,7 +243,8 @@ final class MemberLog {
         config.durable(),
         LogLimits.withOwnAccount().withReplayEntries(REPLAY_ENTRIES),
         config.security(),
-        folder::clusterId);
+        folder::clusterId,
+        /* sharedProcess= */ null);
   }
 
   /** Completes once the log is open, or exceptionally if this member must not open it. */

@@ -110,7 +110,8 @@ final class TestControlPlane implements AutoCloseable {
         true,
         new CollectorRegistry(),
         Security.NONE,
-        ObjectStoreConfig.NONE);
+        ObjectStoreConfig.NONE,
+        /* sharedProcess= */ false);
   }
 
   void stop(String memberId) {

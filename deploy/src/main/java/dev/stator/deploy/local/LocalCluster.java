@@ -7,6 +7,7 @@ import dev.stator.control.MemberSupervisor;
 import dev.stator.model.fault.LabMode;
 import dev.stator.model.fault.StrictMode;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.replication.SharedProcess;
 import dev.stator.router.Router;
 import dev.stator.router.delivery.region.wiring.RegionWiring;
 import dev.stator.rpc.node.ItemExchange;
@@ -102,7 +103,7 @@ public final class LocalCluster implements AutoCloseable {
     Thread.ofPlatform().daemon().name("start-jmx").start(ManagementFactory::getPlatformMBeanServer);
     config.nodes().layout().storeIn(data);
     var memory = MemoryBudget.forLocalCluster(heapBytes);
-    var roles = new RoleConfigs(data, config, memory);
+    var roles = new RoleConfigs(data, config, memory, new SharedProcess());
     var metrics = new PartsMetrics();
     registry.register(metrics);
     registry.register(new MemoryMetrics(memory));

@@ -1,6 +1,7 @@
 package dev.stator.deploy.local;
 
 import dev.stator.control.ControlPlaneConfig;
+import dev.stator.replication.SharedProcess;
 import dev.stator.router.RouterConfig;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -14,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the configuration of each role of a {@link LocalCluster}. */
-record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
+record RoleConfigs(
+    Path data, LocalConfig config, MemoryBudget memory, @Nullable SharedProcess sharedProcess) {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
   RouterConfig router(String controlPlaneAddress, Map<String, ItemExchange> exchanges)
@@ -70,7 +73,8 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         config.durable(),
         metrics,
         config.security(ProcessRole.CONTROL_PLANE),
-        config.objectStore().orDefaultIn(data));
+        config.objectStore().orDefaultIn(data),
+        sharedProcess != null);
   }
 
   /** A node's region is only a placement label. It is fixed, so that --region can change. */
@@ -97,6 +101,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         config.nodes().plantedBugs(),
         metrics,
         config.security(ProcessRole.STORAGE_NODE),
-        config.objectStore().orDefaultIn(data));
+        config.objectStore().orDefaultIn(data),
+        sharedProcess);
   }
 }

@@ -293,7 +293,8 @@ final class ControlPlaneRole implements Role {
         /* durable= */ true,
         process.roleRegistry(),
         process.security(ProcessRole.CONTROL_PLANE),
-        objectStore.read(settings));
+        objectStore.read(settings),
+        /* sharedProcess= */ false);
   }
 
   private MemberSupervisor start(

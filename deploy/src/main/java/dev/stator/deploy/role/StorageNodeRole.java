@@ -192,7 +192,8 @@ final class StorageNodeRole implements Role {
         settings.find(PlantedBugs.SETTING).orElse(Set.of()),
         process.roleRegistry(),
         process.security(ProcessRole.STORAGE_NODE),
-        objectStore.read(settings));
+        objectStore.read(settings),
+        /* sharedProcess= */ null);
   }
 
   private static String start(

@@ -131,7 +131,8 @@ final class DamageCluster implements AutoCloseable {
             /* durable= */ true,
             new CollectorRegistry(),
             security.open(ProcessRole.CONTROL_PLANE),
-            ObjectStoreConfig.NONE);
+            ObjectStoreConfig.NONE,
+            /* sharedProcess= */ false);
     return launch(
         name,
         config.security(),

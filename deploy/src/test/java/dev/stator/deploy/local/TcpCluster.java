@@ -61,7 +61,12 @@ final class TcpCluster implements AutoCloseable {
   private final Map<String, ControlPlaneConfig> membersByAddress = new HashMap<>();
 
   TcpCluster(Path data, LocalConfig config) throws IOException {
-    roles = new RoleConfigs(data, config, MemoryBudget.forLocalCluster(MemoryBudget.heapBytes()));
+    roles =
+        new RoleConfigs(
+            data,
+            config,
+            MemoryBudget.forLocalCluster(MemoryBudget.heapBytes()),
+            /* sharedProcess= */ null);
     member = startMember(roles.controlPlane(new CollectorRegistry()));
     parts.add(() -> stopNodes(Set.copyOf(nodes.keySet())));
     for (String zone : List.of("A", "B", "C")) {
@@ -123,7 +128,8 @@ final class TcpCluster implements AutoCloseable {
             first.durable(),
             first.metrics(),
             first.security(),
-            first.objectStore()));
+            first.objectStore(),
+            first.sharedProcess()));
   }
 
   private ControlPlane startMember(ControlPlaneConfig config) throws IOException {

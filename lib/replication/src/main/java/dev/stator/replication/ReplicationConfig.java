@@ -4,6 +4,7 @@ import dev.stator.runtime.security.Security;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replication settings of one process.
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param security the certificates and keys of this process
  * @param clusterId returns the cluster of this process, so that it calls no peer of another
  *     cluster; empty while that is unknown, or if the group IDs differ between clusters
+ * @param sharedProcess null unless all members of this server's groups run in this process
  */
 public record ReplicationConfig(
     Path dir,
@@ -32,7 +34,8 @@ public record ReplicationConfig(
     boolean fsync,
     LogLimits logLimits,
     Security security,
-    Supplier<String> clusterId) {
+    Supplier<String> clusterId,
+    @Nullable SharedProcess sharedProcess) {
 
   public static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -71,7 +74,8 @@ public record ReplicationConfig(
         fsync,
         logLimits,
         security,
-        () -> "");
+        () -> "",
+        /* sharedProcess= */ null);
   }
 
   /** Returns the default configuration, with fsync and quorum reads. */
@@ -100,6 +104,23 @@ public record ReplicationConfig(
         fsync,
         logLimits,
         other,
-        clusterId);
+        clusterId,
+        sharedProcess);
+  }
+
+  /** Returns this configuration with another {@link #sharedProcess}. */
+  public ReplicationConfig withSharedProcess(@Nullable SharedProcess other) {
+    return new ReplicationConfig(
+        dir,
+        nodeId,
+        host,
+        raftPort,
+        electionTimeout,
+        quorumReads,
+        fsync,
+        logLimits,
+        security,
+        clusterId,
+        other);
   }
 }

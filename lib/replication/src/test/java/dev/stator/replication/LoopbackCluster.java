@@ -36,6 +36,7 @@ public final class LoopbackCluster implements AutoCloseable {
   private final Map<String, ListState.Disk> disks = new LinkedHashMap<>();
   private final Map<String, CuttableLink> links = new LinkedHashMap<>();
   private final Map<String, Integer> portsBehindLinks = new LinkedHashMap<>();
+  private @Nullable SharedProcess sharedProcess;
   private Duration electionTimeout = ReplicationConfig.DEFAULT_ELECTION_TIMEOUT;
   private Consumer<RatisReplication> beforeOpen = _ -> {};
   private Function<String, LogLimits> logLimits = _ -> LogLimits.withOwnAccount();
@@ -84,6 +85,12 @@ public final class LoopbackCluster implements AutoCloseable {
   /** Sets a step that runs on each server that starts after this call, before the group opens. */
   void beforeOpen(Consumer<RatisReplication> step) {
     beforeOpen = step;
+  }
+
+  /** Tells the servers that start after this call that they share one process. */
+  public LoopbackCluster inSharedProcess() {
+    sharedProcess = new SharedProcess();
+    return this;
   }
 
   /** Sets the election timeout of servers that start after this call. */
@@ -143,15 +150,16 @@ public final class LoopbackCluster implements AutoCloseable {
     var server =
         RatisReplication.start(
             new ReplicationConfig(
-                dir.resolve(peer.id()),
-                peer.id(),
-                "127.0.0.1",
-                port,
-                electionTimeout,
-                quorumReads,
-                true,
-                logLimits.apply(peer.id()),
-                Security.NONE));
+                    dir.resolve(peer.id()),
+                    peer.id(),
+                    "127.0.0.1",
+                    port,
+                    electionTimeout,
+                    quorumReads,
+                    true,
+                    logLimits.apply(peer.id()),
+                    Security.NONE)
+                .withSharedProcess(sharedProcess));
     servers.put(peer.id(), server);
     beforeOpen.accept(server);
     var state = new ListState(disk(peer.id()), states);

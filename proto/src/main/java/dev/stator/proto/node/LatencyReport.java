@@ -1,6 +1,8 @@
 package dev.stator.proto.node;
 
 import dev.stator.proto.wire.LatencyMessage;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Map;
 
@@ -66,5 +68,10 @@ public record LatencyReport(
         message.getPauseMicros(),
         message.getLinkDelayMicrosMap(),
         message.getProbed());
+  }
+
+  /** Returns {@link #pauseMicros} as a duration. */
+  public Duration pause() {
+    return Duration.of(pauseMicros, ChronoUnit.MICROS);
   }
 }

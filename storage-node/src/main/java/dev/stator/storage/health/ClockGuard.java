@@ -26,6 +26,7 @@ public final class ClockGuard {
   private static final Logger LOG = LoggerFactory.getLogger(ClockGuard.class);
   private static final long OFFSET_MILLIS_MAX = Expiry.CLOCKS_APART_MILLIS;
   private static final long TRUSTED_AGAIN_MILLIS = 250;
+  private static final long READING_MILLIS_MAX = 10;
 
   /** How long the control plane's objection counts, so that its outage does not prolong it. */
   private static final long OBJECTION_MILLIS = 3_000;
@@ -230,7 +231,12 @@ public final class ClockGuard {
     return nanoClock.getAsLong() / 1_000_000;
   }
 
+  /** Reads again if the thread was paused between the two clocks, which would look like a jump. */
   Reading read() {
-    return new Reading(wallMillis(), monotonicMillis());
+    long startMillis = monotonicMillis();
+    var reading = new Reading(wallMillis(), monotonicMillis());
+    return reading.monotonicMillis - startMillis <= READING_MILLIS_MAX
+        ? reading
+        : new Reading(wallMillis(), monotonicMillis());
   }
 }

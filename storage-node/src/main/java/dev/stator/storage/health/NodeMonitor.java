@@ -63,7 +63,8 @@ public final class NodeMonitor implements AutoCloseable {
         !clock.trusted()
             && replicas.all().stream().anyMatch(each -> each.partition().log().servingTerm() != 0);
     if (clockTransfers.isDue(leadsUntrusted)) {
-      transferLeaderships(/* onlyToFit= */ false);
+      // A confirmation that is only late is as late on nodes that are starting or starved.
+      transferLeaderships(/* onlyToFit= */ !clock.disputed());
     }
     transferIfExhausted();
     if (disk.full()) {

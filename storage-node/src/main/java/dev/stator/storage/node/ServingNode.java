@@ -125,15 +125,16 @@ final class ServingNode implements AutoCloseable {
     var replication =
         RatisReplication.start(
             new ReplicationConfig(
-                folder.raft(),
-                identity.nodeId(),
-                config.bind(),
-                folder.raftPort(),
-                config.electionTimeout(),
-                config.quorumReads(),
-                config.durable(),
-                bugs.logLimits(NodeLogLimits.of(config)),
-                config.security()));
+                    folder.raft(),
+                    identity.nodeId(),
+                    config.bind(),
+                    folder.raftPort(),
+                    config.electionTimeout(),
+                    config.quorumReads(),
+                    config.durable(),
+                    bugs.logLimits(NodeLogLimits.of(config)),
+                    config.security())
+                .withSharedProcess(config.sharedProcess()));
     var node =
         new ServingNode(
             config,
@@ -197,7 +198,11 @@ final class ServingNode implements AutoCloseable {
             Scheduler.SYSTEM);
     this.replication = replication;
     this.confirmer =
-        new ClockConfirmer(clock, new PeerClocks(identity.nodeId(), replicas, channels)::compare);
+        new ClockConfirmer(
+            clock,
+            config.sharedProcess() != null
+                ? () -> PeerClocks.Verdict.AGREE // they read the same clock
+                : new PeerClocks(identity.nodeId(), replicas, channels)::compare);
     this.readiness =
         ReplicaReadiness.of(
             identity.nodeId(),

@@ -1,6 +1,7 @@
 package dev.stator.storage.node;
 
 import dev.stator.archive.store.ObjectStoreConfig;
+import dev.stator.replication.SharedProcess;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.security.Security;
 import dev.stator.storage.planted.PlantedBug;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a storage node.
@@ -36,6 +38,7 @@ import java.util.Set;
  * @param metrics the registry for this node's collectors
  * @param security the certificates and keys of this process
  * @param objectStore where backups, exports and imports are stored
+ * @param sharedProcess null unless all nodes of the cluster run in this process (local mode)
  */
 public record StorageNodeConfig(
     Path data,
@@ -58,7 +61,8 @@ public record StorageNodeConfig(
     Set<PlantedBug> plantedBugs,
     CollectorRegistry metrics,
     Security security,
-    ObjectStoreConfig objectStore) {
+    ObjectStoreConfig objectStore,
+    @Nullable SharedProcess sharedProcess) {
   public static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
   public StorageNodeConfig {
@@ -100,7 +104,8 @@ public record StorageNodeConfig(
         Set.of(),
         new CollectorRegistry(),
         security,
-        ObjectStoreConfig.NONE);
+        ObjectStoreConfig.NONE,
+        /* sharedProcess= */ null);
   }
 
   private static void requirePort(String name, int port) {

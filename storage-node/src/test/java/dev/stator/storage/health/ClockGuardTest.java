@@ -12,7 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.runtime.clock.RetentionClock;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,5 +141,22 @@ class ClockGuardTest {
       partitionMillis = replica.entryMillis(partitionMillis);
       assertEquals(Math.max(0, 10 - minutes) * MINUTE / 2, partitionMillis - clocks.wallMillis);
     }
+  }
+
+  @Test
+  void aPauseBetweenReadingTheTwoClocksIsNoJump() {
+    var elapsedMillis = new AtomicLong();
+    var pauseMillis = new AtomicLong();
+    LongSupplier nanos = () -> elapsedMillis.get() * 1_000_000;
+    var paused =
+        new ClockGuard(
+            () -> TestClocks.START + elapsedMillis.getAndAdd(pauseMillis.getAndSet(0)),
+            nanos,
+            RetentionClock.inMemory(nanos));
+    paused.confirm(paused.read());
+
+    pauseMillis.set(2_000);
+
+    assertTrue(paused.trusted());
   }
 }

@@ -134,7 +134,8 @@ abstract class StorageNodesFixture {
             base.plantedBugs(),
             base.metrics(),
             Security.NONE,
-            ObjectStoreConfig.NONE);
+            ObjectStoreConfig.NONE,
+            /* sharedProcess= */ null);
     var node = StorageNode.start(config);
     var id = node.registered().get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     nodes.put(id, node);

@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
+import dev.stator.runtime.cpu.Starvation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * leader has them after one round of heartbeats. Thread-safe.
  */
 public final class NodeReports {
-  /** A node that sends no heartbeat for longer is considered down. */
+  /**
+   * A node that sends no heartbeat for longer is considered down, unless it has reported long
+   * pauses.
+   */
   public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private static final long LEADER_SILENCE_MILLIS_MIN = 5_000;
@@ -42,6 +46,7 @@ public final class NodeReports {
   private int reportsSinceSort;
   private long statusVersion;
   private final Duration electionTimeout;
+  private final boolean sharedProcess;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
   private final ListeningPeriod listening;
@@ -51,10 +56,18 @@ public final class NodeReports {
   private final Map<Long, List<String>> servingNodes = new HashMap<>();
 
   public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis) {
-    this(nanoTime, physicalMillis, Duration.ofSeconds(1));
+    this(nanoTime, physicalMillis, Duration.ofSeconds(1), /* sharedProcess= */ false);
   }
 
-  public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis, Duration electionTimeout) {
+  /**
+   * @param sharedProcess see {@link #sharesProcess}
+   */
+  public NodeReports(
+      LongSupplier nanoTime,
+      LongSupplier physicalMillis,
+      Duration electionTimeout,
+      boolean sharedProcess) {
+    this.sharedProcess = sharedProcess;
     this.electionTimeout = electionTimeout;
     this.nanoTime = nanoTime;
     this.comparedNanos = nanoTime.getAsLong();
@@ -128,7 +141,7 @@ public final class NodeReports {
         new LastContact(
             nanoTime.getAsLong(), clock, report, reportId, report.replicasMax(), wasTrusted));
     compareLatencies();
-    return clock.aheadMillis() - medianAheadMillis();
+    return sharedProcess ? 0 : clock.aheadMillis() - medianAheadMillis();
   }
 
   /** Returns the node's latest report if it has this ID, and otherwise null. */
@@ -329,7 +342,19 @@ public final class NodeReports {
   }
 
   private boolean isAlive(LastContact node) {
-    return nanoTime.getAsLong() - node.atNanos() <= SILENCE_MAX.toNanos();
+    long excessNanos = nanoTime.getAsLong() - node.atNanos() - SILENCE_MAX.toNanos();
+    return excessNanos <= 0
+        || sharedProcess
+        || (node.report() != null
+            && excessNanos <= Starvation.messageDelay(node.report().latency().pause()).toNanos());
+  }
+
+  /**
+   * Whether all nodes run in this member's process. They then have its clock, and cannot fail
+   * without it, so a late heartbeat means nothing.
+   */
+  public boolean sharesProcess() {
+    return sharedProcess;
   }
 
   /** Returns a node's latest report, or null. */

@@ -2,6 +2,7 @@ package dev.stator.control.core.nodes;
 
 import dev.stator.control.core.nodes.Slowness.Cause;
 import dev.stator.proto.node.LatencyReport;
+import dev.stator.runtime.cpu.Starvation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class SlownessDetector {
     double share = processes.current().containsKey(id) ? RECOVERY_SHARE : 1;
     for (var cause : Cause.values()) {
       long micros = cause.micros(report);
-      if (micros < share * cause.microsMin || probed.size() < 2) {
+      if (micros < share * cause.microsMin || !mostPeersHaveCpu(id)) {
         continue;
       }
       long[] all = otherDelays(id, probed.keySet(), cause);
@@ -81,6 +82,17 @@ public final class SlownessDetector {
       }
     }
     return null;
+  }
+
+  /** The delays of starved processes vary too much to be compared. False without peers. */
+  private boolean mostPeersHaveCpu(String id) {
+    long peers = probed.size() - 1L;
+    long starved =
+        probed.entrySet().stream()
+            .filter(
+                peer -> !peer.getKey().equals(id) && Starvation.isStarved(peer.getValue().pause()))
+            .count();
+    return 2 * starved < peers;
   }
 
   /** Returns them in ascending order. */
@@ -145,7 +157,8 @@ public final class SlownessDetector {
     var report = reports.getOrDefault(id, LatencyReport.NONE);
     return processes.isSuspectedOrSlow(id)
         || report.diskStallMicros() >= STALL_MICROS
-        || report.writeDelayMicros() >= ELECTION_FSYNC_MICROS_MAX;
+        || report.writeDelayMicros() >= ELECTION_FSYNC_MICROS_MAX
+        || Starvation.isStarved(report.pause());
   }
 
   /** Returns the slow processes that still report, by ID. */

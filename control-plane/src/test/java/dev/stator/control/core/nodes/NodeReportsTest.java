@@ -29,7 +29,8 @@ class NodeReportsTest {
     assertEquals(5_000, reports.leaderSilenceMillisMax());
     assertEquals(
         60_000,
-        new NodeReports(nanos::get, () -> 0, Duration.ofMinutes(1)).leaderSilenceMillisMax());
+        new NodeReports(nanos::get, () -> 0, Duration.ofMinutes(1), false)
+            .leaderSilenceMillisMax());
   }
 
   @Test
@@ -48,7 +49,10 @@ class NodeReportsTest {
   }
 
   private void reportFsync(String nodeId, long micros) {
-    var latency = new LatencyReport(0, 0, 0, micros, 0, 0, Map.of(), true);
+    reportLatency(nodeId, new LatencyReport(0, 0, 0, micros, 0, 0, Map.of(), true));
+  }
+
+  private void reportLatency(String nodeId, LatencyReport latency) {
     var report =
         new NodeReport(
             nodeId,
@@ -73,6 +77,25 @@ class NodeReportsTest {
     assertFalse(reports.alive("n1"));
     reports.reported(report("n1", 0));
     assertTrue(reports.alive("n1"));
+  }
+
+  @Test
+  void aNodeThatReportsPausesMayBeSilentForLonger() {
+    reportLatency("n1", new LatencyReport(0, 0, 0, 0, 0, 500_000, Map.of(), true));
+    nanos.addAndGet(Duration.ofSeconds(15).toNanos());
+    assertTrue(reports.alive("n1"));
+    nanos.addAndGet(1);
+    assertFalse(reports.alive("n1"));
+  }
+
+  @Test
+  void inASharedProcessALateHeartbeatMeansNoFailureAndNoWrongClock() {
+    var local = new NodeReports(nanos::get, () -> 0, Duration.ofSeconds(1), true);
+    local.reported(report("n1", 0));
+    local.reported(report("n2", 0));
+    assertEquals(0, local.reported(report("n3", 2_000)));
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
+    assertEquals(3, local.aliveCount());
   }
 
   /**

@@ -85,6 +85,21 @@ class SlownessDetectorTest {
   }
 
   @Test
+  void starvedProcessesGetNoLeadersAndBlameNobody() {
+    reports.replaceAll((_, _) -> delayed(Cause.PAUSES, 250));
+    reports.put("n1", delayed(Cause.PAUSES, 2_000));
+    assertEquals(Set.of(), slowAfter(60));
+
+    reports.replaceAll((_, _) -> new LatencyReport(0, 0, 0, 0, 0, 250_000, Map.of(), true));
+    assertEquals(Set.of(), slowAfter(1));
+    assertTrue(reports.keySet().stream().allMatch(detector::isSuspected));
+
+    reports.replaceAll((_, _) -> HEALTHY);
+    assertEquals(Set.of(), slowAfter(1));
+    assertFalse(reports.keySet().stream().anyMatch(detector::isSuspected));
+  }
+
+  @Test
   void loadIsNoEvidence() {
     reports.put("n1", new LatencyReport(400_000, 900_000, 400_000, 2_000, 0, 0, Map.of(), true));
     assertEquals(Set.of(), slowAfter(60));

@@ -144,6 +144,7 @@ final class Appender extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException {
+    startLearnerTimeout();
     calls.heartbeats().add(getFollowerId().toString(), batched);
     try {
       replicate();
@@ -152,6 +153,18 @@ final class Appender extends LogAppenderBase {
       synchronized (laneReplyLock) {
         disks.disconnected(getFollowerId().toString());
       }
+    }
+  }
+
+  /**
+   * Ratis starts a follower as silent for the leader's whole timeout. If that is lengthened, a
+   * learner would exceed its own limit at once.
+   */
+  private void startLearnerTimeout() {
+    if (getLeaderState().isFollowerBootstrapping(getFollower())
+        && stateMachine.log().electionTimer().leaderExtraNanos() > 0) {
+      getFollower().updateLastRpcResponseTime();
+      triggerHeartbeat();
     }
   }
 

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.CandidateTimeouts;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.DivisionTimeouts;
 import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.raftlog.segmented.FlushBridge;
 import org.apache.ratis.server.raftlog.segmented.SegmentReader;
@@ -202,7 +202,10 @@ final class GroupStorage implements RaftStorageMetadataFile {
       flushIndex = FlushBridge.install(opened, listener);
       history.recorder().open();
       PollingBridge.stopApplyPolling(log.division());
-      CandidateTimeouts.install(log.division(), log.candidacy()::extraWaitNanos);
+      DivisionTimeouts.install(
+          log.division(),
+          log.electionTimer()::candidateExtraNanos,
+          log.electionTimer()::leaderExtraNanos);
       durability = listener;
     }
     return state.vote();
@@ -220,7 +223,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
       state.saveVote(vote);
       if (campaigns) {
         log.candidacy().votedForSelf(System.nanoTime() - startNanos);
-        CandidateTimeouts.endFirstElection(log.division());
+        DivisionTimeouts.endFirstElection(log.division());
       }
     } catch (IOException failed) {
       faults.stop(failed);

@@ -194,7 +194,10 @@ final class PeerCalls implements RaftServerRpc {
     }
     var own = RatisStateMachine.of(division);
     own.storage().votes().requireAllowed(request); // a candidate counts its own vote
-    long extraNanos = request.getPreVote() ? 0 : own.log().candidacy().extraWaitNanos();
+    if (request.getPreVote()) {
+      own.log().electionTimer().beforePreVote();
+    }
+    long extraNanos = own.log().electionTimer().candidateExtraNanos();
     var address = address(request.getServerRequest().getReplyId());
     var reply =
         RequestVoteReplyProto.parseFrom(

@@ -383,7 +383,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         .thenComposeAsync(
             released ->
                 released && log.isInTerm(term)
-                    ? transfer(peer, electionTimeoutMillis)
+                    ? transfer(peer, transferTimeoutMillis())
                     : CompletableFuture.completedFuture(false),
             executor)
         .whenCompleteAsync((moved, failed) -> replica.resume(), executor);
@@ -393,7 +393,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   public CompletableFuture<Boolean> handOver() {
     var best = successors(peerExited).best();
     return best != null && isFitToLead(best) && log.notices().disks().hasRoom(best)
-        ? handOver(peerExited, electionTimeoutMillis)
+        ? handOver(peerExited, transferTimeoutMillis())
         : CompletableFuture.completedFuture(false);
   }
 
@@ -414,6 +414,10 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         .completeOnTimeout(false, timeoutMillis / 2, TimeUnit.MILLISECONDS)
         .thenComposeAsync(_ -> transfer(successor, timeoutMillis), executor)
         .whenCompleteAsync((_, _) -> replica.resume(), executor);
+  }
+
+  private long transferTimeoutMillis() {
+    return log.electionTimer().backoff().timeout().toMillis();
   }
 
   private CompletableFuture<Boolean> transfer(String peer, long timeoutMillis) {

@@ -1,8 +1,10 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
+import dev.stator.replication.SharedProcess;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.election.Candidacy;
+import dev.stator.replication.ratis.election.ElectionBackoff;
 import dev.stator.replication.ratis.leader.FollowerAcks;
 import dev.stator.replication.ratis.leader.FollowerPacing;
 import dev.stator.replication.ratis.message.FollowerNotices;
@@ -55,6 +57,7 @@ final class RatisLog implements EntryLog {
   private final Object configurationLock = new Object();
   private final Duration electionTimeout;
   private final Candidacy candidacy;
+  private final ElectionTimer electionTimer;
   private volatile RaftServer.@Nullable Division division;
   private volatile long resignedTerm = -1;
 
@@ -68,7 +71,10 @@ final class RatisLog implements EntryLog {
       Executor executor,
       LogMemory memory,
       BooleanSupplier cpuShortage,
-      BooleanSupplier contended) {
+      BooleanSupplier contended,
+      ElectionBackoff backoff,
+      @Nullable SharedProcess shared) {
+    this.electionTimer = new ElectionTimer(this, group.getUuid(), backoff, shared);
     this.cpuShortage = cpuShortage;
     this.pacing = new FollowerPacing(cpuShortage, contended);
     this.server = server;
@@ -102,6 +108,10 @@ final class RatisLog implements EntryLog {
     return electionTimeout;
   }
 
+  ElectionTimer electionTimer() {
+    return electionTimer;
+  }
+
   Candidacy candidacy() {
     return candidacy;
   }
@@ -122,6 +132,11 @@ final class RatisLog implements EntryLog {
 
   boolean leads() {
     return role() != Role.FOLLOWING;
+  }
+
+  boolean campaigns() {
+    var known = division;
+    return known != null && known.getInfo().isAlive() && known.getInfo().isCandidate();
   }
 
   FollowerNotices notices() {

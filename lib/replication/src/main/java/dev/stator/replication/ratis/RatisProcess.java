@@ -8,10 +8,12 @@ import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.ReplicationConfig;
+import dev.stator.replication.SharedProcess;
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.disk.GroupFolders;
 import dev.stator.replication.ratis.disk.HistoryFiles;
+import dev.stator.replication.ratis.election.ElectionBackoff;
 import dev.stator.replication.ratis.election.StallTimer;
 import dev.stator.replication.ratis.history.DirectoryState;
 import dev.stator.replication.ratis.history.RemovalCheck;
@@ -72,6 +74,8 @@ public final class RatisProcess implements AutoCloseable {
   private final ReplicaContext context;
   private final RaftServer server;
   private final Failover failover;
+  private final ElectionBackoff backoff;
+  private final SharedProcess.Server roles = new Roles();
   private final LogMemory memory;
   private final LogPurger purger;
   private final Map<RaftGroupId, RatisStateMachine<?>> stateMachines = new ConcurrentHashMap<>();
@@ -97,6 +101,7 @@ public final class RatisProcess implements AutoCloseable {
   private final ReplicationLiveness liveness = new ReplicationLiveness(System::nanoTime);
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
+  private long progressChecks;
   private volatile boolean logsOutdated;
   private volatile boolean logsUnchecked;
   private volatile RaftTimings.@Nullable Listener timingListener;
@@ -108,6 +113,7 @@ public final class RatisProcess implements AutoCloseable {
     this.folders = folders;
     this.recovery = new RatisRecovery(stateMachines, config.dir());
     this.calls = new RatisCalls(config.nodeId());
+    this.backoff = new ElectionBackoff(config.nodeId(), config.electionTimeout());
     this.failover = new Failover(config.electionTimeout(), config.security(), groups::values);
     var limits = config.logLimits();
     this.memory = new LogMemory(limits.account(), limits.heapBytes());
@@ -143,6 +149,9 @@ public final class RatisProcess implements AutoCloseable {
     try {
       var process = new RatisProcess(config, folders);
       process.server.start();
+      if (config.sharedProcess() != null) {
+        config.sharedProcess().add(process.roles);
+      }
       process.purger.start();
       process.progress.start();
       process.timers.scheduleWithFixedDelay(
@@ -178,7 +187,16 @@ public final class RatisProcess implements AutoCloseable {
     }
     var id = RatisCalls.id(groupId);
     var log =
-        new RatisLog(server, id, calls, reads, memory, cpuShortage, context.linger()::isContended);
+        new RatisLog(
+            server,
+            id,
+            calls,
+            reads,
+            memory,
+            cpuShortage,
+            context.linger()::isContended,
+            backoff,
+            config.sharedProcess());
     log.peers().reject(nodeId -> recovery.rejects(groupId, nodeId));
     var replica = new Replica<>(state, log, context);
     var group =
@@ -326,6 +344,11 @@ public final class RatisProcess implements AutoCloseable {
     }
 
     @Override
+    public void recordPauses(Duration pause) {
+      backoff.update(pause);
+    }
+
+    @Override
     public long pendingFsyncNanos() {
       return longest(group -> group.log().timer().pendingFsyncNanos());
     }
@@ -341,6 +364,9 @@ public final class RatisProcess implements AutoCloseable {
 
     @Override
     public List<String> peers(int limit) {
+      if (config.sharedProcess() != null) {
+        return List.of(); // they share all that a probe would compare
+      }
       return new TreeMap<>(groups)
           .values().stream()
               .flatMap(group -> group.voterPeers().stream())
@@ -354,6 +380,20 @@ public final class RatisProcess implements AutoCloseable {
     @Override
     public void ping(String peer) throws IOException {
       ((PeerCalls) server.getServerRpc()).ping(peer);
+    }
+  }
+
+  private final class Roles implements SharedProcess.Server {
+    @Override
+    public boolean leads(UUID groupId, long termMin) {
+      var group = groups.get(groupId);
+      return group != null && group.log().leads() && group.term() >= termMin;
+    }
+
+    @Override
+    public boolean campaigns(UUID groupId) {
+      var group = groups.get(groupId);
+      return group != null && group.log().campaigns();
     }
   }
 
@@ -397,10 +437,15 @@ public final class RatisProcess implements AutoCloseable {
 
   /** Has its own thread, because {@link #check} can wait for a group's monitor. */
   private Duration checkProgress() {
-
+    // In a shared process, no follower could do better than its leader.
+    boolean countsStalls =
+        config.sharedProcess() == null && ++progressChecks % backoff.factor() == 0;
     for (var each : stateMachines.values()) {
       if (each.runs()) {
-        each.resignation().tick();
+        each.log().electionTimer().tick();
+        if (countsStalls) {
+          each.resignation().tick();
+        }
       }
     }
     return StallTimer.tickInterval(config.electionTimeout());
@@ -467,6 +512,9 @@ public final class RatisProcess implements AutoCloseable {
       drain(Duration.ofMillis(transferTimeoutMillis));
     }
     closing = true;
+    if (config.sharedProcess() != null) {
+      config.sharedProcess().remove(roles);
+    }
     failover.watch().close();
     progress.close();
     purger.close();

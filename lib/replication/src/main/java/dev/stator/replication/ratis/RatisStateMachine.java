@@ -519,7 +519,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   }
 
   boolean isFitToLead() {
-    return replica.isFitToLead();
+    return replica.isFitToLead() && !log.electionTimer().backoff().isStarved();
   }
 
   DiskNotice diskNotice() {

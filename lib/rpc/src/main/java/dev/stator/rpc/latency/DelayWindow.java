@@ -1,5 +1,6 @@
 package dev.stator.rpc.latency;
 
+import java.time.Duration;
 import java.util.Arrays;
 
 /** The longest delay in each of the last ten seconds. Not thread-safe. */
@@ -20,7 +21,16 @@ final class DelayWindow {
    * not count, however long it is.
    */
   long sustainedMicros() {
-    long median = Arrays.stream(nanos).sorted().toArray()[SAMPLES / 2];
-    return Math.min(median, Arrays.stream(nanos, 0, RECENT_SAMPLES).max().orElse(0)) / 1_000;
+    return reachedBy(SAMPLES / 2) / 1_000;
+  }
+
+  /** Like {@link #sustainedMicros}, but needs only three samples, so that it reacts sooner. */
+  Duration repeated() {
+    return Duration.ofNanos(reachedBy(RECENT_SAMPLES));
+  }
+
+  private long reachedBy(int samples) {
+    long delay = Arrays.stream(nanos).sorted().toArray()[SAMPLES - samples];
+    return Math.min(delay, Arrays.stream(nanos, 0, RECENT_SAMPLES).max().orElse(0));
   }
 }

@@ -119,6 +119,7 @@ public final class LatencyMonitor extends Collector implements AutoCloseable {
     private final DelayWindow writes = new DelayWindow();
     private final DelayWindow reads = new DelayWindow();
     private final DelayWindow pauses = new DelayWindow();
+    private final DelayWindow pausesWithGc = new DelayWindow();
     private long sampledNanos = System.nanoTime();
     private long dueNanos = sampledNanos;
     private long pauseNanos;
@@ -130,6 +131,8 @@ public final class LatencyMonitor extends Collector implements AutoCloseable {
       long now = System.nanoTime();
       pauseNanos = Math.max(pauseNanos, now - dueNanos);
       if (now - sampledNanos >= SAMPLE_INTERVAL.toNanos()) {
+        pausesWithGc.add(pauseNanos);
+        raft.recordPauses(pausesWithGc.repeated());
         updateProbes();
         report = sample(links.isEmpty() ? 0 : ordinaryGcNanos(now - sampledNanos));
         sampledNanos = now;

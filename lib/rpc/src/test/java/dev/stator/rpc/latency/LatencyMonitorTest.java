@@ -1,6 +1,7 @@
 package dev.stator.rpc.latency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.runtime.observe.RaftTimings;
 import dev.stator.testing.Await;
@@ -8,18 +9,26 @@ import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LatencyMonitorTest {
+  private final List<Duration> pauses = new CopyOnWriteArrayList<>();
   @TempDir Path dir;
   private final RaftTimings stalled =
       new RaftTimings() {
         @Override
         public void listen(Listener listener) {
           listener.fsynced(1_000_000);
+        }
+
+        @Override
+        public void recordPauses(Duration pause) {
+          pauses.add(pause);
         }
 
         @Override
@@ -54,6 +63,7 @@ class LatencyMonitorTest {
           () ->
               monitor.readLatency().isPositive() && !monitor.report().linkDelayMicros().isEmpty());
       assertEquals(Set.of("up"), monitor.report().linkDelayMicros().keySet());
+      assertFalse(pauses.isEmpty(), "the Raft server learns of pauses");
       assertEquals(3_000_000, monitor.report().fsyncMicros());
       assertEquals(4_000_000, monitor.report().commitMicros());
       String[] names = {"process"};

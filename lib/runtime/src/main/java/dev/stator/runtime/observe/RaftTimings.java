@@ -1,6 +1,7 @@
 package dev.stator.runtime.observe;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** The sources of the latency measurements of a Raft server. No method waits for the disk. */
@@ -16,13 +17,19 @@ public interface RaftTimings {
   /** Sets the only listener. */
   void listen(Listener listener);
 
+  /** Passes on the pause that this process meets repeatedly, so that elections allow for it. */
+  void recordPauses(Duration pause);
+
   /** Returns the age of the oldest log fsync in progress, or 0. */
   long pendingFsyncNanos();
 
   /** Returns the age of the oldest entry that a leader has appended and not applied, or 0. */
   long pendingCommitNanos();
 
-  /** Returns the IDs of up to {@code limit} other voters, group by group and in a stable order. */
+  /**
+   * Returns the IDs of up to {@code limit} voters in other processes, group by group and in a
+   * stable order.
+   */
   List<String> peers(int limit);
 
   /** Makes one round trip to a peer's Raft port. */

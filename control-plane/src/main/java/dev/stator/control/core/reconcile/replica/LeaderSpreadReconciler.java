@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Moves leadership back to the preferred leader when failures have left the nodes unbalanced. It
  * moves one partition at a time, and only after the cluster has been healthy for a while, so that a
  * flapping node is ignored. It does nothing while the balancer is active, which places leaders by
- * load, or while a zone is preferred.
+ * load, while a zone is preferred, or if all nodes share one process.
  */
 public final class LeaderSpreadReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreadReconciler.class);
@@ -47,7 +47,7 @@ public final class LeaderSpreadReconciler implements Reconciler {
     boolean balanced =
         BalancerState.of(metadata.image()) == BalancerState.ACTIVE
             || !BalancerSettings.LEADER_ZONE.get(metadata.image()).isEmpty();
-    var leaders = balanced ? null : leadersWhenHealthy(metadata.image());
+    var leaders = balanced || reports.sharesProcess() ? null : leadersWhenHealthy(metadata.image());
     if (leaders == null) {
       healthySinceNanos = null;
       return List.of();

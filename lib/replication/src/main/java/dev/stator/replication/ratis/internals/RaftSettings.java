@@ -24,6 +24,9 @@ public final class RaftSettings {
   /** The Ratis property with the listen address, as host:port. */
   public static final String ADDRESS_KEY = "stator.peer.address";
 
+  private static final TimeDuration NEVER =
+      TimeDuration.valueOf(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+
   private RaftSettings() {}
 
   public static RaftProperties of(ReplicationConfig config, RpcType rpc, Path logs, Path trash) {
@@ -31,6 +34,10 @@ public final class RaftSettings {
     RaftServerConfigKeys.setStorageDir(properties, List.of(logs.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, trash.toFile());
     timing(properties, config.electionTimeout());
+    if (config.sharedProcess() != null) {
+      // Ratis steps down after a pause of this length, but here the followers were paused too.
+      RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
+    }
     log(properties);
     durability(properties);
     snapshots(properties, config.logLimits().replayEntries());
@@ -66,8 +73,7 @@ public final class RaftSettings {
     Rpc.setRequestTimeout(properties, millis(5_000));
     // A paused machine steps down, but its server must not close.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(5_000));
-    RaftServerConfigKeys.setCloseThreshold(
-        properties, TimeDuration.valueOf(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
+    RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     RaftServerConfigKeys.setStagingTimeout(
         properties, millis(10 * timeout)); // how long a learner may be silent
     // The state machine deduplicates requests, so Ratis's retry cache only costs memory.

@@ -17,6 +17,7 @@ public enum RatisField {
   DIVISION_EXECUTOR("server.impl.RaftServerImpl", "serverExecutor", Access.REPLACE),
   DIVISION_LIFE_CYCLE("server.impl.RaftServerImpl", "lifeCycle", Access.READ),
   DIVISION_PROPERTIES("server.impl.RaftServerImpl", "divisionProperties", Access.REPLACE),
+  FOLLOWER_REQUESTS("server.impl.FollowerState", "outstandingOp", Access.READ),
   COMMIT_EVENT("server.impl.LeaderStateImpl", "updateCommitEvent", Access.READ),
   STARTUP_ENTRY("server.impl.LeaderStateImpl", "startupLogEntry", Access.READ),
   LEADER_LOG("server.impl.LeaderStateImpl", "raftLog", Access.REPLACE),

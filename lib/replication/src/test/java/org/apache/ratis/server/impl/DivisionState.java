@@ -24,4 +24,13 @@ public final class DivisionState {
   public static boolean hasTransaction(RaftServer.Division division, TermIndex entry) {
     return ((RaftServerImpl) division).getTransactionManager().get(entry) != null;
   }
+
+  /** Also true for the moment in which the follower handles a request. */
+  public static boolean isElectionTimerHeld(RaftServer.Division follower) {
+    return ((RaftServerImpl) follower)
+        .getRole()
+        .getFollowerState()
+        .filter(timer -> timer.getOutstandingOp() > 0)
+        .isPresent();
+  }
 }

@@ -1,0 +1,80 @@
+package dev.stator.replication.ratis;
+
+import dev.stator.replication.SharedProcess;
+import dev.stator.replication.ratis.election.ElectionBackoff;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+import org.apache.ratis.server.impl.DivisionTimeouts;
+import org.apache.ratis.server.impl.FollowerTimerHold;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a lack of CPU from changing one group's leader. Thread-safe.
+ *
+ * <p>In a cluster, the {@link ElectionBackoff} lengthens three waits: a follower's for its leader,
+ * a candidate's for votes, and a leader's for a majority. A follower still grants votes as usual,
+ * so a peer with spare CPU replaces a failed leader in the usual time.
+ *
+ * <p>In a {@link SharedProcess}, a follower campaigns only while no replica leads or campaigns.
+ */
+final class ElectionTimer {
+  /** Bounds the waits of a leader or candidate in a shared process, in case a peer is stuck. */
+  private static final Duration SHARED_PROCESS_WAIT = Duration.ofMinutes(10);
+
+  private final RatisLog log;
+  private final UUID group;
+  private final ElectionBackoff backoff;
+  private final @Nullable SharedProcess shared;
+  private final FollowerTimerHold hold = new FollowerTimerHold();
+
+  ElectionTimer(RatisLog log, UUID group, ElectionBackoff backoff, @Nullable SharedProcess shared) {
+    this.log = log;
+    this.group = group;
+    this.backoff = backoff;
+    this.shared = shared;
+  }
+
+  ElectionBackoff backoff() {
+    return backoff;
+  }
+
+  /** Holds or releases a follower's timer. Call several times a second. Does not block. */
+  void tick() {
+    try {
+      hold.update(log.division(), this::mustWait);
+    } catch (IOException closed) {
+      // A closed replica has no timer.
+    }
+  }
+
+  private boolean mustWait(Duration silence) {
+    return shared != null
+        ? shared.hasLeader(group, log.term()) || shared.hasCandidate(group)
+        : backoff.extra().isPositive() && silence.compareTo(backoff.timeout()) < 0;
+  }
+
+  /** Fails if this process has the group's leader, because a timer can fire before a tick. */
+  void beforePreVote() throws IOException {
+    if (shared != null && shared.hasLeader(group, log.term())) {
+      throw new IOException("the leader of group " + group + " runs in this process");
+    }
+    if (extraNanos() > 0) {
+      DivisionTimeouts.endFirstElection(log.division());
+    }
+  }
+
+  /** Returns how long a candidate waits for votes, in addition to the configured timeout. */
+  long candidateExtraNanos() {
+    return Math.max(extraNanos(), log.candidacy().extraWaitNanos());
+  }
+
+  /** Returns the same for a leader, which steps down after two timeouts without a majority. */
+  long leaderExtraNanos() {
+    return 2 * extraNanos();
+  }
+
+  private long extraNanos() {
+    return (shared != null ? SHARED_PROCESS_WAIT : backoff.extra()).toNanos();
+  }
+}
