@@ -36,7 +36,7 @@ class GoodputRecoveryTest {
   private static final int CLIENTS = 5_000;
   private static final Duration PERIOD = Duration.ofSeconds(5);
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
-  private static final Duration WARM_UP_MAX = Duration.ofMinutes(3);
+  private static final Duration WARM_UP_MAX = Duration.ofMinutes(2);
   private static final Duration STARVATION = Duration.ofMinutes(2);
 
   /** The goodput has returned when this many periods in a row reach this share of it. */
@@ -147,10 +147,26 @@ class GoodputRecoveryTest {
   }
 
   private SdkLoad.Period measure(String phase, long startNanos) throws Exception {
+    long serverMicros = serverCpuMicros();
+    var ownCpu = ownCpu();
     var period = load.measure(PERIOD);
-    long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
-    System.out.printf("%s, %d s: %s, %d elections so far%n", phase, seconds, period, elections());
+    System.out.printf(
+        "%s, %d s: %s, %d elections so far, cores: servers %.2f, clients %.2f%n",
+        phase,
+        Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+        period,
+        elections(),
+        (serverCpuMicros() - serverMicros) / 1e3 / PERIOD.toMillis(),
+        (double) ownCpu().minus(ownCpu).toMillis() / PERIOD.toMillis());
     return period;
+  }
+
+  private long serverCpuMicros() {
+    return cluster.processes.processes().stream().mapToLong(ServerProcess::cpuMicros).sum();
+  }
+
+  private static Duration ownCpu() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
   }
 
   private long elections() throws IOException {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -23,13 +24,16 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * Puts and consistent reads of the AWS SDK with its default retries, spread over all routers. They
- * start at a fixed rate whatever the cluster does, and an attempt that times out closes its
- * connection. So a slow cluster gets more requests and handshakes, as it would from applications.
+ * start at a fixed rate, and an attempt that times out closes its connection. So a slow cluster
+ * gets more requests and handshakes, as it would from applications.
+ *
+ * <p>A request is dropped if all connections to its router are in use. In the SDK's own queue,
+ * attempts would use up their timeout before they are sent, whatever the cluster does.
  */
 final class SdkLoad implements AutoCloseable {
   static final int REQUESTS_PER_SECOND = 300;
   private static final int KEYS = 10_000;
-  private static final int CONNECTIONS_PER_ROUTER = 200;
+  private static final int CONNECTIONS_PER_ROUTER = 100;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration PROMPT = Duration.ofSeconds(1);
@@ -44,8 +48,9 @@ final class SdkLoad implements AutoCloseable {
 
   private final List<String> tables;
   private final List<DynamoDbClient> clients = new ArrayList<>();
+  private final List<Semaphore> connections = new ArrayList<>();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService calls = Executors.newCachedThreadPool();
   private final AtomicInteger started = new AtomicInteger();
   private final LongAdder prompt = new LongAdder();
   private final LongAdder late = new LongAdder();
@@ -55,6 +60,7 @@ final class SdkLoad implements AutoCloseable {
     this.tables = tables;
     var security = cluster.clientSecurity();
     for (var router : cluster.endpoints()) {
+      connections.add(new Semaphore(CONNECTIONS_PER_ROUTER));
       clients.add(
           TestClient.configure(DynamoDbClient.builder(), URI.create(router.url()))
               .credentialsProvider(security.providerFor(router))
@@ -68,15 +74,29 @@ final class SdkLoad implements AutoCloseable {
     }
     var _ =
         timer.scheduleAtFixedRate(
-            () -> calls.execute(this::call),
+            this::start,
             0,
             1_000_000 / REQUESTS_PER_SECOND,
             TimeUnit.MICROSECONDS);
   }
 
-  private void call() {
+  private void start() {
     int number = started.getAndIncrement();
-    var client = clients.get(number % clients.size());
+    int router = number % clients.size();
+    if (!connections.get(router).tryAcquire()) {
+      failures.merge("dropped", 1, Integer::sum);
+      return;
+    }
+    calls.execute(() -> {
+      try {
+        call(clients.get(router), number);
+      } finally {
+        connections.get(router).release();
+      }
+    });
+  }
+
+  private void call(DynamoDbClient client, int number) {
     String table = tables.get(number / 2 % tables.size());
     var key = Map.of("pk", fromS("key" + number / 2 % KEYS));
     long startNanos = System.nanoTime();
