@@ -36,7 +36,7 @@ class ErrorTextTest {
       The only place that reads the text of the operating system:
         SystemError=1
       Text that a released version stores or sends, and that therefore cannot change:
-        ClusterCheck=1 DiskFacts=2 FaultCauseCodec=2 KinesisDestination=1 PeerClient=1
+        ClusterCheck=1 DiskFacts=2 FaultCauseCodec=2 KinesisDestination=1 PeerSockets=1
       Messages and codes of DynamoDB's API, which conformance tests fix:
         CallResult=2 ErrorText=1 LegacyErrorMessages=2 RequestAuditor=1 RestoreBackupCommand=1
         SerializationErrors=1 StartKeyRules=1 ThrottlingFinding=5 Violation=1

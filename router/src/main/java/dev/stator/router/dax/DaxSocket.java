@@ -3,6 +3,7 @@ package dev.stator.router.dax;
 import dev.stator.model.Bytes;
 import dev.stator.router.request.http.ClientConnection;
 import dev.stator.runtime.security.connection.TlsStream;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import dev.stator.runtime.security.tls.ProcessTls;
 import java.io.EOFException;
 import java.io.IOException;
@@ -56,11 +57,13 @@ final class DaxSocket implements CallReader.Source, ReplyBuffer.Sink {
       return new DaxSocket(socket, client, in, null);
     }
     client.handshakeStarted();
-    client.awaitHandshake();
-    var tls = new TlsStream(processTls.apiEngine(), in, socket.getOutputStream());
-    var _ = tls.handshake();
-    client.handshakeEnded();
-    return new DaxSocket(socket, client, in, tls);
+    try (var counted = processTls.handshakes().begin(HandshakeCounts.Port.DAX)) {
+      client.awaitHandshake();
+      var tls = new TlsStream(processTls.apiEngine(), in, socket.getOutputStream());
+      counted.completed(tls.handshake());
+      client.handshakeEnded();
+      return new DaxSocket(socket, client, in, tls);
+    }
   }
 
   boolean isTls() {

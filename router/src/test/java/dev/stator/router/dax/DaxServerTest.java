@@ -11,11 +11,16 @@ import dev.stator.router.request.http.ClientConnections;
 import dev.stator.router.request.http.HttpLimits;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.runtime.pki.SecurityDirectory;
+import dev.stator.runtime.security.ProcessRole;
+import dev.stator.runtime.security.tls.HandshakeCounts.Port;
+import dev.stator.runtime.security.tls.HandshakeCounts.Result;
 import dev.stator.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The limits, deadlines and shutdown of the DAX port, over loopback sockets. */
 class DaxServerTest {
@@ -65,6 +71,24 @@ class DaxServerTest {
   private static String call(Socket socket, byte[] call) throws IOException {
     socket.getOutputStream().write(call);
     return reply(socket);
+  }
+
+  @Test
+  void laterTlsConnectionsResumeTheSession(@TempDir Path temp) throws IOException {
+    var tls = SecurityDirectory.create(temp.resolve("security")).open(ProcessRole.ROUTER).tls();
+    try (var secure = new DaxServer("127.0.0.1", 0, tls, connections)) {
+      secure.start(dax.runner, _ -> List.of());
+      var sockets = tls.context().getSocketFactory();
+      for (int i = 0; i < 2; i++) {
+        try (var socket = sockets.createSocket("127.0.0.1", secure.port())) {
+          socket.getOutputStream().write(Calls.GREETING);
+          socket.getOutputStream().write(Calls.AUTHORIZE);
+          assertEquals("", call(socket, Calls.get()));
+        }
+      }
+    }
+    assertEquals(1, tls.handshakes().count(Port.DAX, Result.FULL));
+    assertEquals(1, tls.handshakes().count(Port.DAX, Result.RESUMED));
   }
 
   @Test

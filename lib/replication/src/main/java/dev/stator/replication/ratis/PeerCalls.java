@@ -124,7 +124,7 @@ final class PeerCalls implements RaftServerRpc {
     return address == null ? null : client.lanes().to(address);
   }
 
-  /** Opens a lane in the background, if the peer supports it. */
+  /** Opens the lane for appends in the background. */
   void openLane(RaftPeerId peer) throws IOException {
     client.lanes().open(address(peer.toByteString()));
   }
@@ -182,7 +182,9 @@ final class PeerCalls implements RaftServerRpc {
       throws IOException {
     var address = address(request.proto().getServerRequest().getReplyId());
     return AppendEntriesReplyProto.parseFrom(
-        client.call(address, APPEND_ENTRIES, request.encode(), meanwhile));
+        request.proto().getEntriesCount() == 0
+            ? client.call(address, APPEND_ENTRIES, request.encode(), meanwhile)
+            : client.callBulk(address, APPEND_ENTRIES, request.encode(), meanwhile));
   }
 
   @Override

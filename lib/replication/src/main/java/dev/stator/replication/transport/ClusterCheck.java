@@ -41,7 +41,7 @@ public record ClusterCheck(Supplier<String> clusterId) {
       throw tlsBackoff.failed(address, text);
     }
     if (reply.kind == KIND && !text.isEmpty() && !text.equals(own)) {
-      throw new IOException(address + " leads to a process of cluster " + text);
+      throw tlsBackoff.delay(address, address + " leads to a process of cluster " + text);
     }
   }
 }

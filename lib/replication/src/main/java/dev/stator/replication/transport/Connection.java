@@ -87,15 +87,16 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** Returns the client's end of a connection. Call {@link #open} next. */
-  public static Connection client(Socket socket, Security security) throws IOException {
-    return new Connection(socket, security.enabled() ? security.tls().clientEngine() : null);
+  /** Returns the client's end of a connection to host:port. Call {@link #open} next. */
+  public static Connection client(Socket socket, String address, Security security)
+      throws IOException {
+    return new Connection(socket, security.enabled() ? security.tls().clientEngine(address) : null);
   }
 
   /** Authenticates the server, which must have the role of this process. Does so only once. */
   public void open(Security security) throws IOException {
     if (tls != null && admission == null) {
-      var peer = handshake(security.tls());
+      var peer = handshake(security.tls(), Runnable::run).peer();
       if (peer.role() != security.role()) {
         throw new SSLHandshakeException(
             "wrong role", new CertificateException(wrongRole(peer, security)));
@@ -104,13 +105,14 @@ public final class Connection implements AutoCloseable {
   }
 
   /** Verifies the peer. The connection is closed if its certificate becomes invalid later. */
-  TlsPeer handshake(ProcessTls certificates) throws IOException {
-    var admitted = certificates.admit(Objects.requireNonNull(tls).handshake(), this::close);
+  ProcessTls.Admission handshake(ProcessTls certificates, TlsStream.TaskRunner tasks)
+      throws IOException {
+    var admitted = certificates.admit(Objects.requireNonNull(tls).handshake(tasks), this::close);
     admission = admitted;
     if (socket.isClosed()) {
       admitted.close();
     }
-    return admitted.peer();
+    return admitted;
   }
 
   static String wrongRole(TlsPeer peer, Security security) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,10 +40,17 @@ final class LaneServer {
     this.writer = new LaneWriter(connection);
   }
 
-  /** Returns when the connection has ended. */
+  /** Runs the service on the reading thread. Returns when the connection has ended. */
   void serve(BlockedThreadReplacer threadReplacer) {
     threadReplacer.run(this::nextRequest);
     ended.join();
+  }
+
+  /** Runs each request on one of the threads. Returns when the connection has ended. */
+  void serve(Executor threads) {
+    for (var request = nextRequest(); request != null; request = nextRequest()) {
+      threads.execute(request);
+    }
   }
 
   private @Nullable Runnable nextRequest() {
@@ -67,9 +75,15 @@ final class LaneServer {
     if (bytes > Lane.REQUEST_BYTES_MAX || unanswered.size() >= Lane.CALLS_MAX) {
       throw new ProtocolException("the peer exceeds the limits of a lane");
     }
+    if (header.kind() == Lane.KIND) {
+      connection.skipBody(header);
+      send(id, Lane.KIND, new byte[0]);
+      return () -> {};
+    }
     if (!memory.reserve(bytes, Duration.ZERO)) {
       connection.skipBody(header);
-      return () -> refuse(id, "no memory for a request of " + bytes + " bytes");
+      refuse(id, "no memory for a request of " + bytes + " bytes");
+      return () -> {};
     }
     byte[] request;
     try {

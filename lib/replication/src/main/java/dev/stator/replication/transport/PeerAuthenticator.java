@@ -5,21 +5,36 @@ import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.runtime.security.connection.PlaintextPeerException;
 import dev.stator.runtime.security.connection.RefusalLog;
 import dev.stator.runtime.security.connection.TlsFailures;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import dev.stator.runtime.security.tls.TlsPeer;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLException;
 
 /**
  * Authenticates the connections that a secure {@link PeerServer} accepts. A peer must have the role
  * of this process, so that a storage node cannot join the control plane's group.
+ *
+ * <p>Only a few handshakes compute at a time, so that many connections in setup leave CPU for the
+ * established ones. A handshake holds no permit while it waits for its peer.
  */
 final class PeerAuthenticator {
   private final Security security;
   private final PendingHandshakes handshakes = new PendingHandshakes();
   private final RefusalLog refusals;
+  private final Semaphore computing;
 
   PeerAuthenticator(Security security) {
+    this(
+        security,
+        new Semaphore(
+            Math.max(2, Runtime.getRuntime().availableProcessors() / 4), /* fair= */ true));
+  }
+
+  PeerAuthenticator(Security security, Semaphore computing) {
+    this.computing = computing;
     this.security = security;
     this.refusals = new RefusalLog(security, "raft");
   }
@@ -52,8 +67,10 @@ final class PeerAuthenticator {
   }
 
   private TlsPeer handshake(Socket socket, Connection connection) throws IOException {
-    try {
-      return connection.handshake(security.tls());
+    try (var counted = security.tls().handshakes().begin(HandshakeCounts.Port.RAFT)) {
+      var admitted = connection.handshake(security.tls(), task -> compute(socket, task));
+      counted.completed(admitted.session());
+      return admitted.peer();
     } catch (SSLException e) {
       refusals.handshakeFailed(sourceIp(socket), e);
       if (e instanceof PlaintextPeerException) {
@@ -62,6 +79,18 @@ final class PeerAuthenticator {
         Connection.drain(socket);
       }
       throw e;
+    }
+  }
+
+  private void compute(Socket socket, Runnable task) throws IOException {
+    computing.acquireUninterruptibly();
+    try {
+      if (socket.isClosed()) {
+        throw new SocketException("the connection was closed before its handshake could continue");
+      }
+      task.run();
+    } finally {
+      computing.release();
     }
   }
 

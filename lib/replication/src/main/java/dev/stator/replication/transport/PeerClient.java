@@ -3,66 +3,46 @@ package dev.stator.replication.transport;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
-import dev.stator.runtime.net.SimulatedNetwork;
 import dev.stator.runtime.security.Security;
-import dev.stator.runtime.security.connection.TlsFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
+import java.util.function.LongSupplier;
 
 /**
- * Calls other processes. Each call has exclusive use of a connection and runs on the caller's
- * thread, so groups never block each other and a call costs one write and one read. Connections are
- * pooled by address. Small calls can instead share one of the {@link #lanes}. Thread-safe.
+ * Calls other processes, over a number of connections that does not depend on the number of groups
+ * or on the peer's speed. Thread-safe.
  *
- * <p>A peer can restart under a new IP address. The old address then drops packets, or belongs to
- * another process that refuses the requests. So a slow or refused call checks the peer's name, and
- * closes the connections if the name now resolves to another address.
+ * <p>For each peer there are at most two {@link Lane}s and a {@link ConnectionPool}. Each of the
+ * three has at most one connection in setup. Small blocking calls share one lane. The other carries
+ * the appends that {@link #lanes} sends without a waiting thread. Large requests use the pool, so
+ * they delay no vote or heartbeat.
  */
 public final class PeerClient implements AutoCloseable {
-  private static final int CONNECT_MILLIS_MAX = 1_000;
   private static final long SWEEP_MILLIS = 100;
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
+  /** Fits in one packet, so that it delays no heartbeat even on a slow link. */
+  private static final int SMALL_BULK_BYTES_MAX = 1 << 10;
+
   /** A large request is given the time that it takes at 64 KB a second. */
   public static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
 
-  private record Idle(Connection connection, long sinceNanos) {}
-
-  private record Call(String address, long startedNanos, long deadlineNanos, Runnable meanwhile) {
-    boolean slow() {
-      return System.nanoTime() - startedNanos > SLOW_NANOS;
-    }
-
-    boolean overdue() {
-      return System.nanoTime() - deadlineNanos >= 0;
-    }
-  }
-
   private final long timeoutNanos;
-  private final Security security;
-  private final ClusterCheck cluster;
-  private final HostResolver resolver;
-  private final TlsBackoff tlsBackoff = new TlsBackoff();
-  private final Map<String, Deque<Idle>> idle = new ConcurrentHashMap<>();
-  private final Map<Connection, Call> busy = new ConcurrentHashMap<>();
-  private final Set<Call> connecting = ConcurrentHashMap.newKeySet();
-  private final Lanes lanes = new Lanes(this);
+  private final LongSupplier clock;
+  private final PeerSockets sockets;
+  private final Lanes lanes;
+  private final Map<String, ConnectionPool> pools = new ConcurrentHashMap<>();
+
+  /** The {@code meanwhile} task of each thread that is in a call. */
+  private final Map<Thread, Runnable> waiting = new ConcurrentHashMap<>();
+
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("peer-calls").factory());
@@ -81,10 +61,14 @@ public final class PeerClient implements AutoCloseable {
 
   public PeerClient(
       Duration timeout, Security security, ClusterCheck cluster, HostResolver resolver) {
-    this.cluster = cluster;
-    this.resolver = resolver;
-    this.security = security;
-    timeoutNanos = timeout.toNanos();
+    this(timeout, new PeerSockets(security, cluster, resolver), System::nanoTime);
+  }
+
+  PeerClient(Duration timeout, PeerSockets sockets, LongSupplier clock) {
+    this.timeoutNanos = timeout.toNanos();
+    this.clock = clock;
+    this.sockets = sockets;
+    this.lanes = new Lanes(sockets, clock, timeoutNanos, address -> pool(address).closeIdle());
     sweeper.scheduleWithFixedDelay(
         new PeriodicTask(this::sweep), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -111,116 +95,37 @@ public final class PeerClient implements AutoCloseable {
   /** Makes a call that may take {@code extraNanos} longer than others. */
   public byte[] call(String address, int kind, byte[] request, long extraNanos, Runnable meanwhile)
       throws IOException {
-    long started = System.nanoTime();
-    long deadline = started + timeoutNanos + extraNanos + request.length * NANOS_PER_BYTE;
-    var reply =
-        call(
-            address,
-            new Connection.Frame(kind, request),
-            new Call(address, started, deadline, meanwhile));
-    if (reply.kind != kind) {
-      String reason = new String(reply.body, StandardCharsets.UTF_8);
-      throw reason.equals(TlsFailures.PEER_REQUIRES_TLS)
-          ? tlsBackoff.failed(address, reason)
-          : new IOException(address + " refused: " + reason);
-    }
-    return reply.body;
-  }
-
-  private Connection.Frame call(String address, Connection.Frame request, Call call)
-      throws IOException {
-    var pool = idle.computeIfAbsent(address, _ -> new ConcurrentLinkedDeque<>());
-    var kept = pool.pollFirst();
-    if (kept != null) {
-      try {
-        return exchange(kept.connection, /* isNew= */ false, request, call, pool);
-      } catch (IOException failed) {
-        if (Thread.currentThread().isInterrupted()) {
-          throw failed;
-        }
-        closeAll(pool); // the peer may have restarted since they were opened
-        if (call.overdue()) {
-          throw failed;
-        }
-      }
-    }
-    tlsBackoff.check(address);
-    try {
-      var socket = SocketChannel.open().socket(); // a plain socket would ignore interrupts
-      return exchange(connect(call, socket), /* isNew= */ true, request, call, pool);
-    } catch (SSLException failed) {
-      String reason = TlsFailures.explain(failed);
-      throw reason == null ? failed : tlsBackoff.failed(address, reason);
-    }
+    return call(begin(address, request, extraNanos), kind, request, /* bulk= */ false, meanwhile);
   }
 
   /**
-   * Returns an authenticated connection that the peer has accepted as a lane. It has a plain
-   * socket, because interrupting one of its writers would close a channel.
+   * Makes a call that carries log entries. Only very small ones use the lane, and only a part of
+   * it.
    */
-  Connection openLane(String address) throws IOException {
-    long started = System.nanoTime();
-    var call = new Call(address, started, started + timeoutNanos, () -> {});
-    var connection = connect(call, new Socket(Proxy.NO_PROXY));
-    var request = new Connection.Frame(Lane.KIND, new byte[0]);
-    var reply = exchange(connection, /* isNew= */ true, request, call);
-    if (reply.kind != Lane.KIND) {
-      connection.close();
-      throw new IOException("refused: " + new String(reply.body, StandardCharsets.UTF_8));
-    }
-    return connection;
-  }
-
-  private Connection.Frame exchange(
-      Connection connection, boolean isNew, Connection.Frame request, Call call, Deque<Idle> pool)
+  public byte[] callBulk(String address, int kind, byte[] request, Runnable meanwhile)
       throws IOException {
-    var reply = exchange(connection, isNew, request, call);
-    pool.addFirst(new Idle(connection, System.nanoTime()));
-    if (sweeper.isShutdown()
-        || (reply.kind == Connection.REFUSAL && isStale(connection, call.address))) {
-      closeAll(pool);
-    }
-    return reply;
+    return call(begin(address, request, 0), kind, request, /* bulk= */ true, meanwhile);
   }
 
-  private Connection.Frame exchange(
-      Connection connection, boolean isNew, Connection.Frame request, Call call)
+  private PeerCall begin(String address, byte[] request, long extraNanos) {
+    long nanos = timeoutNanos + extraNanos + request.length * NANOS_PER_BYTE;
+    return new PeerCall(address, clock, clock.getAsLong(), nanos);
+  }
+
+  private byte[] call(PeerCall call, int kind, byte[] request, boolean bulk, Runnable meanwhile)
       throws IOException {
-    busy.put(connection, call);
+    waiting.put(Thread.currentThread(), meanwhile);
     try {
-      if (sweeper.isShutdown()) {
-        throw new IOException("this process is shutting down");
-      }
-      if (isNew) {
-        connection.open(security);
-        cluster.verify(connection, call.address, tlsBackoff);
-      }
-      connection.write(request.kind, request.body);
-      return connection.read();
-    } catch (IOException failed) {
-      connection.close(); // so that a late reply is not matched to another call
-      throw call.overdue() ? new SocketTimeoutException("no reply in time") : failed;
+      boolean small = request.length <= (bulk ? SMALL_BULK_BYTES_MAX : Lane.REQUEST_BYTES_MAX);
+      byte[] reply = small ? lanes.call(call, kind, request, bulk) : null;
+      return reply != null ? reply : pool(call.address()).call(call, kind, request);
     } finally {
-      busy.remove(connection);
+      waiting.remove(Thread.currentThread());
     }
   }
 
-  boolean isStale(Connection connection, String address) {
-    return resolver.hasMoved(Hosts.hostOf(address), connection.remoteAddress());
-  }
-
-  private Connection connect(Call call, Socket socket) throws IOException {
-    String address = call.address;
-    connecting.add(call);
-    try {
-      SimulatedNetwork.PROCESS.connect(socket, resolver.resolve(address), CONNECT_MILLIS_MAX);
-      return Connection.client(socket, security);
-    } catch (IOException | RuntimeException failed) {
-      socket.close();
-      throw new IOException("no connection to " + address + ": " + failed, failed);
-    } finally {
-      connecting.remove(call);
-    }
+  private ConnectionPool pool(String address) {
+    return pools.computeIfAbsent(address, _ -> new ConnectionPool(sockets));
   }
 
   /** Resolves host:port on this thread, which can block for long. */
@@ -228,38 +133,19 @@ public final class PeerClient implements AutoCloseable {
     return new InetSocketAddress(Hosts.hostOf(address), Hosts.portOf(address));
   }
 
-  /** One timer serves all calls. It also times out those that are blocked in a write. */
-  private void sweep() {
-    connecting.forEach(call -> call.meanwhile.run());
-    busy.forEach((connection, call) -> {
-      if (call.overdue() || (call.slow() && isStale(connection, call.address))) {
-        connection.close();
-      } else {
-        call.meanwhile.run();
-      }
-    });
-    lanes.sweep(timeoutNanos);
-    for (var pool : idle.values()) {
-      var oldest = pool.peekLast();
-      if (oldest != null
-          && System.nanoTime() - oldest.sinceNanos > IDLE_NANOS_MAX
-          && pool.removeLastOccurrence(oldest)) {
-        oldest.connection.close();
-      }
-    }
-  }
-
-  private static void closeAll(Deque<Idle> pool) {
-    for (var kept = pool.poll(); kept != null; kept = pool.poll()) {
-      kept.connection.close();
-    }
+  /** One timer serves all calls and connections. */
+  synchronized void sweep() {
+    waiting.values().forEach(Runnable::run);
+    sockets.sweep();
+    lanes.sweep();
+    pools.values().forEach(pool -> pool.sweep(clock.getAsLong()));
   }
 
   @Override
   public void close() {
     sweeper.shutdownNow();
+    sockets.close();
     lanes.close();
-    busy.keySet().forEach(Connection::close);
-    idle.values().forEach(PeerClient::closeAll);
+    pools.values().forEach(ConnectionPool::closeIdle);
   }
 }

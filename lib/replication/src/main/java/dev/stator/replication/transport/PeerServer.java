@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,10 +35,15 @@ public final class PeerServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
   /**
-   * Four for each of the most replicas that a node can have, which they need if no two share a peer
-   * and all are slow. Further connections wait in the backlog.
+   * Four for each of the most replicas that a node can have, which they need if no two share a
+   * peer. Further connections wait in the backlog.
    */
   private static final int CONNECTIONS_MAX = 4_096;
+
+  /** Beyond this many blocked requests, the readers of the lanes answer further ones themselves. */
+  private static final int CALL_THREADS_MAX = 1_024;
+
+  private static final long CALL_THREAD_IDLE_SECONDS = 10;
 
   static final long ANSWER_SECONDS_MAX = 60;
 
@@ -56,6 +64,15 @@ public final class PeerServer implements AutoCloseable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
   private final BlockedThreadReplacer threadReplacer = new BlockedThreadReplacer();
+  private final ExecutorService callThreads =
+      new ThreadPoolExecutor(
+          0,
+          CALL_THREADS_MAX,
+          CALL_THREAD_IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("peer-call-", 0).factory(),
+          (request, _) -> request.run());
   private final Thread acceptor =
       Thread.ofPlatform().daemon().name("peer-accept").unstarted(new EssentialTask(this::accept));
 
@@ -161,7 +178,11 @@ public final class PeerServer implements AutoCloseable {
       if (header.kind() == Lane.KIND) {
         connection.skipBody(header);
         connection.write(Lane.KIND, new byte[0]);
-        new LaneServer(connection, service, memory).serve(threadReplacer);
+        var lane = new LaneServer(connection, service, memory);
+        switch (Lane.Type.of(header)) {
+          case APPENDS -> lane.serve(threadReplacer);
+          case CALLS -> lane.serve(callThreads);
+        }
         return;
       }
       pending = answer(connection, header);
@@ -227,5 +248,6 @@ public final class PeerServer implements AutoCloseable {
       socket.close();
     }
     threadReplacer.close();
+    callThreads.shutdown();
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays new connections to a peer whose TLS set-up does not match. Otherwise every Raft group
- * would repeat the handshake many times a second. Thread-safe.
+ * Delays new connections to a peer whose TLS set-up or cluster does not match. Otherwise every Raft
+ * group would repeat the handshake many times a second. Thread-safe.
  */
 final class TlsBackoff {
   private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,8 +23,13 @@ final class TlsBackoff {
   /** Records and logs a failure, and returns the exception for the caller. */
   IOException failed(String address, String reason) {
     String message = "Cannot connect to the Raft peer " + address + ": " + reason;
-    failures.put(address, new Failure(message, System.nanoTime() + DELAY_NANOS));
     warning.warn(message);
+    return delay(address, message);
+  }
+
+  /** Records a failure, and returns the exception for the caller. */
+  IOException delay(String address, String message) {
+    failures.put(address, new Failure(message, System.nanoTime() + DELAY_NANOS));
     return new IOException(message);
   }
 

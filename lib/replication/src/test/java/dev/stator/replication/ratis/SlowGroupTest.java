@@ -40,7 +40,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Slow
 class SlowGroupTest {
   private static final String LANE = "lane";
-  private static final String OWN_CONNECTION = "own connection";
+  private static final String OTHER_CONNECTION = "another connection";
 
   @TempDir Path dir;
   private final RpcHooks slowHooks = new RpcHooks();
@@ -100,7 +100,7 @@ class SlowGroupTest {
   void largeEntry() throws IOException {
     startBothGroups();
     slowEntriesPass = unblocked;
-    assertOnlyTheOtherGroupCommits(proposeSlow(Lane.REQUEST_BYTES_MAX, OWN_CONNECTION));
+    assertOnlyTheOtherGroupCommits(proposeSlow(Lane.REQUEST_BYTES_MAX, OTHER_CONNECTION));
   }
 
   @Test
@@ -173,8 +173,9 @@ class SlowGroupTest {
     }
     boolean onLane =
         StackWalker.getInstance()
-            .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".LaneServer")));
-    return paths.add(onLane ? LANE : OWN_CONNECTION);
+            .walk(frames ->
+                frames.anyMatch(frame -> frame.getClassName().contains(".BlockedThreadReplacer")));
+    return paths.add(onLane ? LANE : OTHER_CONNECTION);
   }
 
   private CompletableFuture<Proposal<String>> proposeSlow(int bytes, String expectedPath) {

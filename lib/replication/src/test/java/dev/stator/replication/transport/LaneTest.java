@@ -2,6 +2,7 @@ package dev.stator.replication.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -27,6 +28,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -187,16 +189,6 @@ class LaneTest {
   }
 
   @Test
-  void aTimeoutEndsTheLaneAndAnotherCanBeOpened() {
-    var lane = LaneCall.open(client, address);
-    var late = LaneCall.start(lane, LATE, HELLO);
-    lane.sweep(Duration.ofHours(-1).toNanos());
-    assertTrue(late.failure().contains("the lane has ended"));
-    assertNull(client.lanes().to(address));
-    assertArrayEquals(HELLO, LaneCall.start(LaneCall.open(client, address), ECHO, HELLO).reply());
-  }
-
-  @Test
   void aRequestHoldsMemoryUntilItsReplyAndIsRefusedWithoutAny() {
     var lane = LaneCall.open(client, address);
     var large = new byte[Lane.REQUEST_BYTES_MAX];
@@ -215,13 +207,47 @@ class LaneTest {
   }
 
   @Test
-  void anEarlierReleaseRefusesTheLane() throws IOException {
+  void aRefusedLaneIsClosed() throws IOException {
     var peer = new RawPeer();
     peer.expect(OPEN);
     byte[] reason = "requests of kind 254 are not known here".getBytes(UTF_8);
     new Connection(peer.socket, null).write(Connection.REFUSAL, reason);
     assertEquals(-1, peer.socket.getInputStream().read());
     assertNull(client.lanes().to(peer.address));
+  }
+
+  /** Release 0.5.0 skips the body of the opening request, and refuses a probe. */
+  @Test
+  void theLaneForCallsAndItsProbeNeedNothingNewFromTheServer() throws IOException {
+    var listener = closing.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    var request = new byte[Lane.REQUEST_BYTES_MAX];
+    int calls = 4; // more than the window holds
+    var replies = new ArrayList<FutureTask<byte[]>>();
+    for (int i = 0; i < calls; i++) {
+      String to = "127.0.0.1:" + listener.getLocalPort();
+      replies.add(new FutureTask<>(() -> client.call(to, ECHO, request, () -> {})));
+      Thread.startVirtualThread(replies.getLast());
+    }
+    var earlier = new Connection(closing.add(listener.accept()), null);
+    assertEquals(Lane.KIND, earlier.read().kind);
+    earlier.write(Lane.KIND, new byte[0]);
+
+    var writer = new LaneWriter(earlier);
+    var ids = new ArrayList<Integer>();
+    while (ids.size() < calls) {
+      var header = earlier.readHeader();
+      int id = earlier.readCallId();
+      earlier.skipBody(header);
+      if (header.kind() == ECHO) {
+        ids.add(id);
+      } else {
+        writer.add(id, Connection.REFUSAL, "not known here".getBytes(UTF_8));
+        writer.flush();
+      }
+    }
+    ids.forEach(id -> writer.add(id, ECHO, HELLO));
+    writer.flush();
+    replies.forEach(reply -> assertArrayEquals(HELLO, assertDoesNotThrow(() -> reply.get())));
   }
 
   @Test

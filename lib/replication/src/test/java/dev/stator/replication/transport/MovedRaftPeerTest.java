@@ -2,7 +2,6 @@ package dev.stator.replication.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.memory.TestMemory;
@@ -84,7 +83,6 @@ class MovedRaftPeerTest {
   void aMemberOfAnotherClusterGetsNoRequest() throws IOException {
     serve(OLD_IP, new ClusterCheck(() -> "theirs").addTo(replying(OLD_IP)));
     assertEquals("node1:" + port + " leads to a process of cluster theirs", call());
-    assertThrows(IOException.class, () -> client.openLane("node1:" + port));
   }
 
   @Test

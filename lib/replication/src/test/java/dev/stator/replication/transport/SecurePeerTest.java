@@ -15,6 +15,8 @@ import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.PendingHandshakes;
+import dev.stator.runtime.security.tls.HandshakeCounts.Port;
+import dev.stator.runtime.security.tls.HandshakeCounts.Result;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
@@ -29,7 +31,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,12 +145,9 @@ class SecurePeerTest {
   }
 
   @Test
-  void aLaneNeedsTheRoleAndEndsWhenTheCertificateExpires() throws IOException {
+  void aLaneEndsWhenTheCertificateExpires() throws IOException {
     var security = open(STORAGE_NODE);
     String address = "127.0.0.1:" + serve(security).getPort();
-    assertThrows(IOException.class, () -> client(open(CONTROL_PLANE)).openLane(address));
-    assertThrows(IOException.class, () -> client(Security.NONE).openLane(address));
-
     var client = client(directory.open(STORAGE_NODE));
     var lane = LaneCall.open(client, address);
     for (int size : new int[] {0, 16_384, Lane.REQUEST_BYTES_MAX}) {
@@ -158,6 +160,64 @@ class SecurePeerTest {
     security.tls().refresh();
     var late = new LaneCall();
     assertTrue(!lane.call(1, HELLO, late) || late.failure().contains("the lane has ended"));
+  }
+
+  @Test
+  void laterConnectionsResumeTheSessionUntilTheCertificateExpires() throws IOException {
+    var security = open(STORAGE_NODE);
+    var server = serve(security);
+    var caller = directory.open(STORAGE_NODE);
+    for (int i = 0; i < 3; i++) {
+      try (var client = new PeerClient(Await.TIMEOUT, caller)) {
+        assertArrayEquals(HELLO, call(client, server, HELLO));
+      }
+    }
+    var counts = security.tls().handshakes();
+    assertEquals(1, counts.count(Port.RAFT, Result.FULL));
+    assertEquals(2, counts.count(Port.RAFT, Result.RESUMED));
+
+    now = now.plus(Duration.ofDays(CertificateRequest.DEFAULT_DAYS));
+    requests.set(0);
+    assertThrows(IOException.class, () -> call(client(caller), server, HELLO));
+    assertRefused("it rejected the certificate", caller, server);
+    Await.until("both failures are counted", () -> counts.count(Port.RAFT, Result.FAILED) == 2);
+  }
+
+  @Test
+  void aResumedSessionWithTheWrongRoleIsRefused() throws IOException {
+    var security = open(STORAGE_NODE);
+    var server = serve(security);
+    var caller = open(CONTROL_PLANE);
+    for (int i = 0; i < 2; i++) {
+      var socket = closing.add(new Socket(server.getAddress(), server.getPort()));
+      var connection = closing.add(Connection.client(socket, "node1:1", caller));
+      var _ = connection.handshake(caller.tls(), Runnable::run);
+      connection.write(1, HELLO);
+      assertEquals(Connection.REFUSAL, connection.read().kind);
+    }
+    assertEquals(1, security.tls().handshakes().count(Port.RAFT, Result.RESUMED));
+    assertEquals(0, requests.get());
+  }
+
+  @Test
+  void aHandshakeWaitsForAPermitAndHoldsNoneWhileItsPeerIsSilent() throws Exception {
+    var security = open(STORAGE_NODE);
+    var permits = new Semaphore(0);
+    var authenticator = new PeerAuthenticator(security, permits);
+    var listener = closing.add(new ServerSocket(0, 2, InetAddress.getLoopbackAddress()));
+    Callable<Connection> accept = () -> authenticator.authenticate(listener.accept());
+    closing.add(new Socket(listener.getInetAddress(), listener.getLocalPort()));
+    var silent = listener.accept();
+    Thread.startVirtualThread(new FutureTask<>(() -> authenticator.authenticate(silent)));
+    Thread.startVirtualThread(new FutureTask<>(accept));
+
+    var socket = closing.add(new Socket(listener.getInetAddress(), listener.getLocalPort()));
+    var connection = closing.add(Connection.client(socket, "node1:1", security));
+    var handshake = new FutureTask<>(() -> connection.handshake(security.tls(), Runnable::run));
+    Thread.startVirtualThread(handshake);
+    Await.until("the server waits for a permit", permits::hasQueuedThreads);
+    permits.release();
+    assertEquals(STORAGE_NODE, handshake.get().peer().role());
   }
 
   @Test

@@ -34,6 +34,7 @@ final class PeerLink {
   private static final Duration FIRST_TIMEOUT = Duration.ofMillis(300);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration CONFIRM_MARGIN = CONFIRM_TIMEOUT.dividedBy(2);
   private static final int RELAY_TIMEOUTS_MAX = 3;
 
   /**
@@ -252,7 +253,7 @@ final class PeerLink {
         active = null;
         LOG.info("Calls to {} use the direct link again", routes.nameOf(address));
       }
-    } else if (history.failuresInARow() > 0 && isCut(relayed)) {
+    } else if (history.failuresInARow() > 0 && isCut(detour, relayed)) {
       activate(detour);
       routes.channels.disconnect(address);
     } else if (history.isRelayFaster()) {
@@ -261,16 +262,22 @@ final class PeerLink {
     }
   }
 
-  /** Tries the callers' own connection, because the server may just have started or resumed. */
-  private boolean isCut(Ping relayed) {
+  /**
+   * Tries the callers' own connection, because the server may just have started or resumed. A
+   * server that stalls meanwhile must not lose its connections. So the link counts as cut only if a
+   * later ping through the relay is answered well before the direct one times out.
+   */
+  private boolean isCut(Detour detour, Ping relayed) {
     var channel = routes.channels.to(address);
     channel.resetConnectBackoff();
     var timeout = CONFIRM_TIMEOUT.plusNanos(relayed.nanos());
-    return !routes
-        .service
-        .ping(channel, CallOptions.DEFAULT.withWaitForReady(), timeout)
-        .join()
-        .answered();
+    var direct = routes.service.ping(channel, CallOptions.DEFAULT.withWaitForReady(), timeout);
+    var later = ping(detour.tunnel.channel(), TIMEOUT);
+    if (direct.join().answered()) {
+      return false;
+    }
+    var overtaking = later.join();
+    return overtaking.answered() && overtaking.nanos() < timeout.minus(CONFIRM_MARGIN).toNanos();
   }
 
   private void activate(Detour detour) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ItemServiceGrpc;
+import dev.stator.proto.wire.NodeRelayServiceGrpc;
 import dev.stator.proto.wire.NodeServiceGrpc;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.ReplyBatch;
@@ -27,8 +29,10 @@ import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -69,10 +73,12 @@ class PeerRoutesTest {
 
   private void start(Security router, Security node) throws IOException {
     // The target needs no relay service either.
-    target =
-        closing.add(
-            GrpcServer.start(
-                "127.0.0.1", 0, node, new Echo(), new NodeServiceGrpc.NodeServiceImplBase() {}));
+    create(router, node, new NodeServiceGrpc.NodeServiceImplBase() {});
+    routes.start(() -> servers);
+  }
+
+  private void create(Security router, Security node, BindableService ofTarget) throws IOException {
+    target = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo(), ofTarget));
     link = closing.add(new FaultyLink(target.port()));
     var endpoint =
         new RelayEndpoint(
@@ -88,7 +94,6 @@ class PeerRoutesTest {
     channels = closing.add(new GrpcChannels(router));
     routes = closing.add(new PeerRoutes(RelayService.NODES, channels, true, Duration.ofMillis(5)));
     servers = Map.of(link.address(), "n1", addressOf(relay), "n2", addressOf(old), "n3");
-    routes.start(() -> servers);
   }
 
   private static String addressOf(GrpcServer server) {
@@ -116,6 +121,31 @@ class PeerRoutesTest {
         "the direct link is used",
         () -> routes.relayedChannel(link.address()) == null && routes.problems().isEmpty());
     awaitEcho(10);
+  }
+
+  /** The server answers a ping through the relay, and stalls when the next one arrives. */
+  @Test
+  void aServerThatStallsIsNotTakenForOneBehindACutLink() throws Exception {
+    var pings = new ConcurrentHashMap<Object, Integer>();
+    var stalling =
+        new ServerInterceptor() {
+          @Override
+          public <Q, R> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            var connection = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            return pings.merge(connection, 1, Integer::sum) % 2 == 1
+                ? next.startCall(call, headers)
+                : new ServerCall.Listener<>() {};
+          }
+        };
+    var answers = new NodeRelayServiceGrpc.NodeRelayServiceImplBase() {};
+    create(Security.NONE, Security.NONE, () -> ServerInterceptors.intercept(answers, stalling));
+    link.dropsRequests = true;
+    routes.start(() -> servers);
+
+    Await.until(
+        "a second round has begun", () -> pings.values().stream().anyMatch(count -> count > 2));
+    assertNull(routes.relayedChannel(link.address()));
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.runtime.security.connection.PlaintextPeerException;
 import dev.stator.runtime.security.connection.RefusalLog;
 import dev.stator.runtime.security.connection.TlsStream;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -78,20 +79,21 @@ class ConnectionGuard extends ChannelInboundHandlerAdapter {
     try {
       var admission = tls.admit(session, context::close);
       context.channel().closeFuture().addListener(_ -> admission.close());
-      admitted();
+      admitted(session);
     } catch (SSLException e) {
       failed(e);
       context.close();
     }
   }
 
-  void admitted() {}
+  void admitted(SSLSession session) {}
 
   void failed(Throwable cause) {}
 
   private static final class Accepted extends ConnectionGuard {
     private final PendingHandshakes handshakes;
     private final RefusalLog refusals;
+    private final HandshakeCounts.Handshake counted;
     private PendingHandshakes.@Nullable Pending pending;
     private String sourceIp = "";
     private boolean receivedAny;
@@ -101,6 +103,7 @@ class ConnectionGuard extends ChannelInboundHandlerAdapter {
       super(tls);
       this.handshakes = handshakes;
       this.refusals = refusals;
+      this.counted = tls.handshakes().begin(HandshakeCounts.Port.GRPC);
     }
 
     @Override
@@ -108,7 +111,13 @@ class ConnectionGuard extends ChannelInboundHandlerAdapter {
       sourceIp = ipOf(context.channel().remoteAddress());
       var begun = handshakes.begin(sourceIp, context::close);
       pending = begun;
-      context.channel().closeFuture().addListener(_ -> begun.close());
+      context
+          .channel()
+          .closeFuture()
+          .addListener(_ -> {
+            begun.close();
+            counted.close();
+          });
       super.channelActive(context);
     }
 
@@ -132,7 +141,8 @@ class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    void admitted() {
+    void admitted(SSLSession session) {
+      counted.completed(session);
       Objects.requireNonNull(pending).close();
     }
 

@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Opens channels by address and keeps them until closed. Thread-safe. */
+/**
+ * Opens channels by address and keeps them until closed. A channel has one connection, which is
+ * either in setup or established. Thread-safe.
+ */
 public final class GrpcChannels implements AutoCloseable {
   /** Silence after which a connection is probed. gRPC raises any shorter time to this one. */
   static final int KEEPALIVE_SECONDS = 10;
@@ -221,7 +224,7 @@ public final class GrpcChannels implements AutoCloseable {
         .intercept(CallTarget.headers(address, () -> clusterId.get()))
         .intercept(new ChannelDiagnosis(address, message -> tlsFailures.accept(address, message)));
     if (security.enabled()) {
-      GrpcTls.configure(builder, security.tls());
+      GrpcTls.configure(builder, security.tls(), address);
     } else {
       builder.usePlaintext();
     }

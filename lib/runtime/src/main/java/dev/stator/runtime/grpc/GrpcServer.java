@@ -31,6 +31,14 @@ public final class GrpcServer implements AutoCloseable {
   /** Room for the largest log command (1 MB) several times over. */
   static final int MESSAGE_BYTES_MAX = 16 << 20;
 
+  /**
+   * A client pings after 10 seconds of silence, and then waits only 2 seconds. The server pings an
+   * idle connection sooner, so that the client closes it only if the server stalls for 7 seconds.
+   */
+  private static final int PING_SECONDS = GrpcChannels.KEEPALIVE_SECONDS / 2;
+
+  private static final int SILENCE_SECONDS_MAX = 20;
+
   private final Server server;
   private final List<Server> servers = new ArrayList<>();
   private final EventLoopGroup events;
@@ -91,8 +99,8 @@ public final class GrpcServer implements AutoCloseable {
             .channelType(NioServerSocketChannel.class)
             .executor(executor)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .keepAliveTime(GrpcChannels.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(GrpcChannels.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(SILENCE_SECONDS_MAX - PING_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true);
     builder.addServices(definitions);

@@ -14,6 +14,7 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 
 /** Configures gRPC servers and channels for mutual TLS. */
 final class GrpcTls {
@@ -29,20 +30,22 @@ final class GrpcTls {
     var authorizer = new RpcAuthorizer(security);
     builder
         .channelFactory(listeners)
-        .sslContext(context(security.tls(), /* client= */ false))
+        .sslContext(context(security.tls().context(), /* client= */ false))
         .addTransportFilter(authorizer)
         .intercept(authorizer);
   }
 
   /** Each of the channel's sockets also needs a {@link ConnectionGuard}. */
-  static void configure(NettyChannelBuilder builder, ProcessTls tls) {
-    builder.sslContext(context(tls, /* client= */ true)).intercept(new ServerRoleCheck());
+  static void configure(NettyChannelBuilder builder, ProcessTls tls, String address) {
+    builder
+        .sslContext(context(tls.clientContext(address), /* client= */ true))
+        .intercept(new ServerRoleCheck());
   }
 
-  private static SslContext context(ProcessTls tls, boolean client) {
+  private static SslContext context(SSLContext context, boolean client) {
     var parameters = TlsProtocols.internal();
     return new JdkSslContext(
-        tls.context(),
+        context,
         client,
         List.of(parameters.getCipherSuites()),
         IdentityCipherSuiteFilter.INSTANCE,

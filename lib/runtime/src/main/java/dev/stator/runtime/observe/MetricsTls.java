@@ -1,5 +1,6 @@
 package dev.stator.runtime.observe;
 
+import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
@@ -9,9 +10,12 @@ import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.PendingHandshakes;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import dev.stator.runtime.security.tls.TlsProtocols;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 
@@ -21,6 +25,10 @@ final class MetricsTls {
       "/metrics needs a client certificate with the role monitor or admin.\n";
 
   private static final ScopedValue<PendingHandshakes.Pending> UNAUTHENTICATED =
+      ScopedValue.newInstance();
+
+  /** Empty during the later exchanges of a connection. */
+  private static final ScopedValue<List<HandshakeCounts.Handshake>> HANDSHAKE =
       ScopedValue.newInstance();
 
   private final Security security;
@@ -36,6 +44,7 @@ final class MetricsTls {
         new HttpsConfigurator(security.tls().context()) {
           @Override
           public void configure(HttpsParameters connection) {
+            HANDSHAKE.get().add(security.tls().handshakes().begin(HandshakeCounts.Port.METRICS));
             var parameters = TlsProtocols.https();
             parameters.setWantClientAuth(true);
             connection.setSSLParameters(parameters);
@@ -51,10 +60,25 @@ final class MetricsTls {
   Executor limited(Executor threadPerTask) {
     return exchange ->
         threadPerTask.execute(() -> {
+          var handshake = new ArrayList<HandshakeCounts.Handshake>();
           try (var pending = handshakes.begin("", Thread.currentThread()::interrupt)) {
-            ScopedValue.where(UNAUTHENTICATED, pending).run(exchange);
+            ScopedValue.where(UNAUTHENTICATED, pending).where(HANDSHAKE, handshake).run(exchange);
+          } finally {
+            handshake.forEach(HandshakeCounts.Handshake::close);
           }
         });
+  }
+
+  /**
+   * Counts a handshake at its connection's first request, because the server reports no other end.
+   */
+  static Filter handshakeCounter() {
+    return Filter.beforeHandler(
+        "Counts TLS handshakes",
+        exchange ->
+            HANDSHAKE
+                .get()
+                .forEach(each -> each.completed(((HttpsExchange) exchange).getSSLSession())));
   }
 
   /** Verifies the certificate for each request, because a scraper keeps its connection. */

@@ -70,10 +70,9 @@ public final class ObservabilityServer implements AutoCloseable {
             server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause())),
             server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint())),
             server.createContext("/", exchange -> answerRoot(exchange, health)));
-    if (tls == null) {
-      var filter = new BrowserFilter(List.of(host, name));
-      contexts.forEach(context -> context.getFilters().add(filter));
-    }
+    var filter =
+        tls == null ? new BrowserFilter(List.of(host, name)) : MetricsTls.handshakeCounter();
+    contexts.forEach(context -> context.getFilters().add(filter));
     var executor = new ControlExecutor("observability");
     server.setExecutor(tls == null ? executor : tls.limited(executor));
     server.start();

@@ -20,6 +20,8 @@ import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.PendingHandshakes;
+import dev.stator.runtime.security.tls.HandshakeCounts.Port;
+import dev.stator.runtime.security.tls.HandshakeCounts.Result;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -39,10 +41,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +172,40 @@ class SecureGrpcTest {
     assertContains(
         "it does not use TLS", failure(open(ADMIN), serve(Security.NONE)).getDescription());
     assertContains("does not lead to a CA in", failure(foreign, secure).getDescription());
+  }
+
+  @Test
+  void laterConnectionsResumeTheSessionAndKeepTheCallersRole() throws IOException {
+    var server = open(CONTROL_PLANE);
+    int port = serve(server);
+    var admin = open(ADMIN);
+    var node = open(STORAGE_NODE);
+    for (int i = 0; i < 2; i++) {
+      assertEquals("done", call(admin, port, SUBMIT).next());
+      assertEquals(Status.Code.PERMISSION_DENIED, failure(node, port).getCode());
+    }
+    var counts = server.tls().handshakes();
+    assertEquals(2, counts.count(Port.GRPC, Result.FULL));
+    assertEquals(2, counts.count(Port.GRPC, Result.RESUMED));
+
+    var _ = failure(Security.NONE, port);
+    Await.until("the failure is counted", () -> counts.count(Port.GRPC, Result.FAILED) > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aResumedSessionCarriesNoCallOnceACertificateHasExpired(boolean onServer) throws IOException {
+    var now = new AtomicReference<>(Instant.now().plusSeconds(60));
+    var checking =
+        Security.open(directory.path(), onServer ? CONTROL_PLANE : ADMIN, now::get)
+            .withAudit(audit::add);
+    int port = serve(onServer ? checking : open(CONTROL_PLANE));
+    var admin = onServer ? open(ADMIN) : checking;
+    assertEquals("job 1", call(admin, port, WATCH).next());
+
+    now.set(now.get().plus(Duration.ofDays(CertificateRequest.DEFAULT_DAYS)));
+    assertEquals(Status.Code.UNAVAILABLE, failure(admin, port).getCode());
+    assertFalse(audit.stream().anyMatch(event -> event.category() == AuditEvent.Category.CHANGE));
   }
 
   @Test

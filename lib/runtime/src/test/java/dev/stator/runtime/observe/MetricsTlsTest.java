@@ -7,6 +7,7 @@ import static dev.stator.runtime.security.TestCertificates.issue;
 import static dev.stator.runtime.security.TestCertificates.reload;
 import static dev.stator.runtime.security.TestCertificates.trust;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.pki.CertificateAuthority;
@@ -14,6 +15,9 @@ import dev.stator.runtime.pki.CertificateRequest;
 import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
+import dev.stator.runtime.security.tls.HandshakeCounts.Port;
+import dev.stator.runtime.security.tls.HandshakeCounts.Result;
+import dev.stator.testing.Await;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.prometheus.client.CollectorRegistry;
@@ -98,5 +102,27 @@ class MetricsTlsTest {
 
       assertEquals(403, status(client, "/metrics"));
     }
+  }
+
+  @Test
+  void aResumedSessionKeepsItsRoleUntilItsCaIsRemoved() throws Exception {
+    var context = directory.open(MONITOR).tls().clientContext("db:1");
+    for (int i = 0; i < 2; i++) {
+      try (var client = HttpClient.newBuilder().sslContext(context).build()) {
+        assertEquals(200, status(client, "/metrics"));
+      }
+    }
+    var counts = node.tls().handshakes();
+    assertEquals(1, counts.count(Port.METRICS, Result.FULL));
+    assertEquals(1, counts.count(Port.METRICS, Result.RESUMED));
+
+    var newCa = CertificateAuthority.create();
+    trust(node.directory(), newCa);
+    issue(node.directory(), newCa, CertificateRequest.of(STORAGE_NODE));
+    reload(node);
+    try (var client = HttpClient.newBuilder().sslContext(context).build()) {
+      assertThrows(IOException.class, () -> status(client, "/metrics"));
+    }
+    Await.until("the failure is counted", () -> counts.count(Port.METRICS, Result.FAILED) > 0);
   }
 }

@@ -98,7 +98,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Reque
             client.handshakeStarted();
             return tls.apiEngine();
           },
-          client::awaitHandshake);
+          client::awaitHandshake,
+          tls.handshakes());
     }
     channel
         .pipeline()

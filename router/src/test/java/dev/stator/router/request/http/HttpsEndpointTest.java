@@ -10,6 +10,8 @@ import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.pki.CertificateAuthority;
 import dev.stator.runtime.pki.CertificateRequest;
 import dev.stator.runtime.pki.SecurityDirectory;
+import dev.stator.runtime.security.tls.HandshakeCounts.Port;
+import dev.stator.runtime.security.tls.HandshakeCounts.Result;
 import dev.stator.runtime.security.tls.ProcessTls;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
@@ -30,6 +32,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -86,9 +89,15 @@ class HttpsEndpointTest {
     return secure(connect(), ca, protocol);
   }
 
+  private static SSLContext trusting(X509Certificate ca) throws IOException {
+    return ((JdkSslContext) SslContextBuilder.forClient().trustManager(ca).build()).context();
+  }
+
   private SSLSocket secure(Socket plain, X509Certificate ca, String protocol) throws IOException {
-    var context =
-        ((JdkSslContext) SslContextBuilder.forClient().trustManager(ca).build()).context();
+    return secure(plain, trusting(ca), protocol);
+  }
+
+  private SSLSocket secure(Socket plain, SSLContext context, String protocol) throws IOException {
     var socket =
         (SSLSocket)
             context.getSocketFactory().createSocket(plain, "localhost", endpoint.port(), true);
@@ -128,6 +137,23 @@ class HttpsEndpointTest {
   private double dropped(String reason) {
     return metrics.getSampleValue(
         "stator_router_connections_dropped_total", new String[] {"reason"}, new String[] {reason});
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+  void laterConnectionsResumeTheSession(String protocol) throws IOException {
+    start(100, Duration.ofHours(1));
+    var context = trusting(directory.authority().certificate());
+    for (int i = 0; i < 3; i++) {
+      assertTrue(call(secure(connect(), context, protocol), "ListTables", "{}").contains("Music"));
+    }
+    assertEquals(1, tls.handshakes().count(Port.API, Result.FULL));
+    assertEquals(2, tls.handshakes().count(Port.API, Result.RESUMED));
+
+    var foreign = CertificateAuthority.create().certificate();
+    assertThrows(IOException.class, () -> connect(foreign, protocol));
+    Await.until(
+        "the failure is counted", () -> tls.handshakes().count(Port.API, Result.FAILED) == 1);
   }
 
   @ParameterizedTest

@@ -133,7 +133,7 @@ public final class PeerWatch implements AutoCloseable {
      * whether it has exited.
      */
     private void readUntilClosed(Socket connected) {
-      try (var connection = Connection.client(connected, security)) {
+      try (var connection = Connection.client(connected, address, security)) {
         connection.open(security);
         connection.awaitEnd();
       } catch (SSLException mismatch) {

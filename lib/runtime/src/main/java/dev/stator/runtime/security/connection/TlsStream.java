@@ -33,12 +33,18 @@ public final class TlsStream {
   /** Shared, so that an idle connection holds no large buffer. */
   private static final BlockingQueue<ByteBuffer> BUFFERS = new ArrayBlockingQueue<>(64);
 
+  /** Runs a computation of the handshake on the calling thread, possibly after a wait. */
+  public interface TaskRunner {
+    void run(Runnable task) throws IOException;
+  }
+
   private final SSLEngine engine;
   private final InputStream in;
   private final OutputStream out;
   private final ReentrantLock writing = new ReentrantLock();
   private ByteBuffer received = ByteBuffer.allocate(RECEIVED_BYTES_MIN).flip();
   private boolean receivedAny;
+  private TaskRunner tasks = Runnable::run;
 
   public TlsStream(SSLEngine engine, InputStream in, OutputStream out) {
     this.engine = engine;
@@ -72,6 +78,16 @@ public final class TlsStream {
       throw e;
     }
     return engine.getSession();
+  }
+
+  /** Runs the handshake, and passes its computations to {@code runner}. */
+  public SSLSession handshake(TaskRunner runner) throws IOException {
+    tasks = runner;
+    try {
+      return handshake();
+    } finally {
+      tasks = Runnable::run;
+    }
   }
 
   /** Returns the content of the next record, which is not empty, or null at the end. */
@@ -145,7 +161,7 @@ public final class TlsStream {
       switch (engine.getHandshakeStatus()) {
         case NEED_TASK -> {
           for (Runnable task; (task = engine.getDelegatedTask()) != null; ) {
-            task.run();
+            tasks.run(task);
           }
         }
         case NEED_WRAP -> write();

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A handshake verifies a peer once, and a resumed session does not verify it at all. Therefore
  * every internal connection is passed to {@link #admit} after its handshake, and is closed when the
- * peer's certificate expires or its CA is removed.
+ * peer's certificate expires or its CA is removed. All sessions are then forgotten, so that the
+ * peer's next handshake is a full one, which tells it why it is refused.
  */
 public final class ProcessTls {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTls.class);
@@ -51,6 +52,7 @@ public final class ProcessTls {
   private final SSLContext context;
   private final Set<Admission> admitted = ConcurrentHashMap.newKeySet();
   private final LongAdder refused = new LongAdder();
+  private final HandshakeCounts handshakes = new HandshakeCounts();
   private Instant nextWarning = Instant.MIN;
 
   /**
@@ -66,7 +68,7 @@ public final class ProcessTls {
         role == ProcessRole.ROUTER
             ? ApiCertificate.watch(directory, clock)
             : new WatchedFiles<>(List.of(), Optional::empty);
-    this.context = ReloadingContext.of(() -> watched.get().context());
+    this.context = ReloadingContext.of(() -> watched.get().context(), null);
   }
 
   /** Calls {@link #refresh} once a second, for as long as this object is in use. */
@@ -101,11 +103,29 @@ public final class ProcessTls {
     return context;
   }
 
-  /** Returns an engine for an outgoing internal connection. */
+  /** Like {@link #context}, for connections to one host:port. They resume its sessions. */
+  public SSLContext clientContext(String address) {
+    return ReloadingContext.of(() -> own.get().context(), address);
+  }
+
+  /** Returns an engine for an outgoing internal connection that resumes no session. */
   public SSLEngine clientEngine() {
+    return asClient(context);
+  }
+
+  /** Returns an engine for an internal connection to host:port, which resumes a session. */
+  public SSLEngine clientEngine(String address) {
+    return asClient(clientContext(address));
+  }
+
+  private static SSLEngine asClient(SSLContext context) {
     var engine = context.createSSLEngine();
     engine.setUseClientMode(true);
     return engine;
+  }
+
+  public HandshakeCounts handshakes() {
+    return handshakes;
   }
 
   /** Returns an engine for an accepted internal connection. It requires a client certificate. */
@@ -130,7 +150,7 @@ public final class ProcessTls {
     try {
       return own.get().trust().verify(chain);
     } catch (CertificateException e) {
-      session.invalidate();
+      own.get().forgetSessions();
       throw new SSLHandshakeException(e.getMessage(), e);
     }
   }
@@ -165,6 +185,10 @@ public final class ProcessTls {
 
     public TlsPeer peer() {
       return peer;
+    }
+
+    public SSLSession session() {
+      return session;
     }
 
     private void recheck(TrustBundle trust, Instant now) throws SSLException {

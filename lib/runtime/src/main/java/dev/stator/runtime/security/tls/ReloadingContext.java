@@ -1,6 +1,8 @@
 package dev.stator.runtime.security.tls;
 
+import dev.stator.runtime.net.Hosts;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -10,24 +12,32 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards to the context of the latest certificates. Each context has its own session cache and
  * ticket keys, so no session is resumed across a reload.
  *
- * <p>Its client engines never resume a session. A resumed handshake succeeds even if the client's
- * certificate has expired, so the client would be disconnected without learning the reason.
+ * <p>Its client engines resume a session only if the context was created for one server. The host
+ * and port that a library passes are ignored, because gRPC passes the same ones for every server.
  */
 final class ReloadingContext extends SSLContextSpi {
   private final Supplier<SSLContext> current;
+  private final @Nullable String server;
 
-  private ReloadingContext(Supplier<SSLContext> current) {
+  private ReloadingContext(Supplier<SSLContext> current, @Nullable String server) {
     this.current = current;
+    this.server = server;
   }
 
-  /** Returns a context whose engines start with {@link TlsProtocols#internal}. */
-  static SSLContext of(Supplier<SSLContext> current) {
-    return new SSLContext(new ReloadingContext(current), current.get().getProvider(), "TLS") {};
+  /**
+   * Returns a context whose engines start with {@link TlsProtocols#internal}.
+   *
+   * @param server the host:port whose sessions are resumed, or null
+   */
+  static SSLContext of(Supplier<SSLContext> current, @Nullable String server) {
+    return new SSLContext(
+        new ReloadingContext(current, server), current.get().getProvider(), "TLS") {};
   }
 
   @Override
@@ -37,14 +47,21 @@ final class ReloadingContext extends SSLContextSpi {
 
   @Override
   protected SSLEngine engineCreateSSLEngine() {
-    var engine = current.get().createSSLEngine();
-    engine.setSSLParameters(TlsProtocols.internal());
+    var parameters = TlsProtocols.internal();
+    SSLEngine engine;
+    if (server == null) {
+      engine = current.get().createSSLEngine();
+    } else {
+      engine = current.get().createSSLEngine(Hosts.hostOf(server), Hosts.portOf(server));
+      parameters.setServerNames(List.of()); // Certificates name roles, not hosts.
+    }
+    engine.setSSLParameters(parameters);
     return engine;
   }
 
   @Override
   protected SSLEngine engineCreateSSLEngine(String host, int port) {
-    return engineCreateSSLEngine(); // without an address, no session is looked up
+    return engineCreateSSLEngine();
   }
 
   @Override

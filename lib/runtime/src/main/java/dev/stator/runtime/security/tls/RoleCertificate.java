@@ -12,12 +12,42 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/**
- * One version of a role's ca.crt, tls.crt and tls.key, checked against each other.
- *
- * @param self this process as its peers see it
- */
-record RoleCertificate(TrustBundle trust, TlsPeer self, SSLContext context) {
+/** One version of a role's ca.crt, tls.crt and tls.key, checked against each other. Thread-safe. */
+final class RoleCertificate {
+  private final TrustBundle trust;
+  private final TlsPeer self;
+  private final SingleKeyManager key;
+  private volatile SSLContext context;
+
+  private RoleCertificate(TrustBundle trust, TlsPeer self, SingleKeyManager key) {
+    this.trust = trust;
+    this.self = self;
+    this.key = key;
+    this.context = newContext();
+  }
+
+  TrustBundle trust() {
+    return trust;
+  }
+
+  /** Returns this process as its peers see it. */
+  TlsPeer self() {
+    return self;
+  }
+
+  SSLContext context() {
+    return context;
+  }
+
+  /** Drops the cached sessions and the ticket keys. A single ticket cannot be revoked. */
+  void forgetSessions() {
+    context = newContext();
+  }
+
+  private SSLContext newContext() {
+    return TlsProtocols.context(new KeyManager[] {key}, new TrustManager[] {trust});
+  }
+
   static WatchedFiles<RoleCertificate> watch(Path directory, ProcessRole role, InstantSource clock)
       throws IOException {
     var ca = directory.resolve(SecurityFiles.CA_CERTIFICATE);
@@ -29,10 +59,7 @@ record RoleCertificate(TrustBundle trust, TlsPeer self, SSLContext context) {
           var trust = new TrustBundle(ca, clock);
           var own = SingleKeyManager.load(certificate, key, clock.instant());
           try {
-            return new RoleCertificate(
-                trust,
-                verify(own.chain(), role, trust),
-                TlsProtocols.context(new KeyManager[] {own}, new TrustManager[] {trust}));
+            return new RoleCertificate(trust, verify(own.chain(), role, trust), own);
           } catch (CertificateException e) {
             throw SingleKeyManager.unusable(certificate, e);
           }

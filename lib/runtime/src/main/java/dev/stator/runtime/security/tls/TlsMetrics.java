@@ -4,9 +4,10 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 
-/** Exports the state of a process's certificates. With several roles, the first expiry counts. */
+/** Exports a process's certificates and handshakes. With several roles, the first expiry counts. */
 final class TlsMetrics extends Collector {
   private final List<ProcessTls> roles;
 
@@ -30,6 +31,7 @@ final class TlsMetrics extends Collector {
     earliest.forEach((name, seconds) -> expiry.addMetric(List.of(name), seconds.doubleValue()));
     return List.of(
         expiry,
+        handshakes(),
         new GaugeMetricFamily(
             "stator_tls_reload_failing",
             "1 while changed certificate files cannot be used",
@@ -38,5 +40,30 @@ final class TlsMetrics extends Collector {
             "stator_tls_connections_refused_total",
             "gRPC and Raft connections that were refused",
             (double) roles.stream().mapToLong(ProcessTls::refusals).sum()));
+  }
+
+  private CounterMetricFamily handshakes() {
+    var family =
+        new CounterMetricFamily(
+            "stator_tls_handshakes_total",
+            "TLS handshakes that a port has accepted",
+            List.of("role", "port", "result"));
+    for (var tls : roles) {
+      var counts = tls.handshakes();
+      for (var port : HandshakeCounts.Port.values()) {
+        if (counts.isUsed(port)) {
+          for (var result : HandshakeCounts.Result.values()) {
+            family.addMetric(
+                List.of(tls.self().role().id(), label(port), label(result)),
+                (double) counts.count(port, result));
+          }
+        }
+      }
+    }
+    return family;
+  }
+
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -171,9 +171,7 @@ class ProcessTlsTest {
     reload(node);
 
     assertEquals(1, disconnects.get());
-    var resumed = connect(resuming, node); // succeeds, because it verifies no certificate
-    var refusal = assertThrows(SSLException.class, () -> node.tls().admit(resumed, () -> {}));
-    assertContains("expired at", refusal.getMessage());
+    assertThrows(SSLHandshakeException.class, () -> connect(resuming, node));
     assertThrows(SSLHandshakeException.class, () -> connect(router.tls().context(), node));
   }
 

@@ -6,6 +6,7 @@ import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.audit.AuditLog;
 import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.runtime.security.connection.ThrottledWarning;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -32,12 +33,18 @@ final class InboundConnections implements ServerInterceptor {
   private final RegionDirectory directory;
   private final AuditLog audit;
   private final LongAdder refused;
+  private final HandshakeCounts counts;
   private final PendingHandshakes handshakes = new PendingHandshakes();
   private final Map<ChannelHandlerContext, Certificate> admitted = new ConcurrentHashMap<>();
   private final ThrottledWarning warning =
       new ThrottledWarning(LoggerFactory.getLogger(InboundConnections.class));
 
-  InboundConnections(RegionDirectory directory, AuditLog audit, LongAdder refused) {
+  /**
+   * @param refused counts refused connections
+   */
+  InboundConnections(
+      RegionDirectory directory, AuditLog audit, LongAdder refused, HandshakeCounts counts) {
+    this.counts = counts;
     this.directory = directory;
     this.audit = audit;
     this.refused = refused;
@@ -105,6 +112,7 @@ final class InboundConnections implements ServerInterceptor {
         var _ = context.close();
         return;
       }
+      counts.begin(HandshakeCounts.Port.REGION).follow(ssl);
       var _ =
           ssl.handshakeFuture()
               .addListener(handshake -> {

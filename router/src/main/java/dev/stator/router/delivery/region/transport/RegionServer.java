@@ -2,7 +2,6 @@ package dev.stator.router.delivery.region.transport;
 
 import dev.stator.router.delivery.region.RegionChannels;
 import dev.stator.router.delivery.region.store.RegionDirectory;
-import dev.stator.runtime.audit.AuditLog;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.net.ListenException;
@@ -15,7 +14,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The region port: serves gRPC to the routers of paired regions. */
 final class RegionServer implements AutoCloseable {
@@ -26,17 +24,14 @@ final class RegionServer implements AutoCloseable {
   private final Server server;
 
   /**
-   * @param refused counts refused connections
    * @throws IOException if the port is in use
    */
   RegionServer(
       InetSocketAddress address,
       RegionDirectory directory,
       HandlerRegistry services,
-      AuditLog audit,
-      LongAdder refused)
+      InboundConnections inbound)
       throws IOException {
-    var inbound = new InboundConnections(directory, audit, refused);
     connections = inbound;
     events = GrpcChannels.newEventLoops(GrpcChannels.eventLoops(), "region-server");
     ChannelFactory<NioServerSocketChannel> listeners =

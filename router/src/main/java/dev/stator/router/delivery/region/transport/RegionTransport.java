@@ -12,6 +12,7 @@ import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.net.Hosts;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.HandlerRegistry;
@@ -38,6 +39,7 @@ public final class RegionTransport
 
   private final RegionDirectory directory;
   private final AuditLog audit;
+  private final HandshakeCounts handshakes;
   private final Map<String, PeerConnections> peers = new ConcurrentHashMap<>();
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
   private final LongAdder refused = new LongAdder();
@@ -49,7 +51,8 @@ public final class RegionTransport
   private @Nullable EventLoopGroup events;
   private boolean closed;
 
-  public RegionTransport(RegionDirectory directory, AuditLog audit) {
+  public RegionTransport(RegionDirectory directory, AuditLog audit, HandshakeCounts handshakes) {
+    this.handshakes = handshakes;
     this.directory = directory;
     this.audit = audit;
   }
@@ -66,7 +69,10 @@ public final class RegionTransport
         };
     var started =
         new RegionServer(
-            new InetSocketAddress(port.bind(), port.port()), directory, services, audit, refused);
+            new InetSocketAddress(port.bind(), port.port()),
+            directory,
+            services,
+            new InboundConnections(directory, audit, refused, handshakes));
     server = started;
     String advertised =
         port.advertised().isEmpty()

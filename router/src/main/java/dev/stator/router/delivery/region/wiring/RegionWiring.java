@@ -10,6 +10,7 @@ import dev.stator.router.delivery.region.transport.RegionMetrics;
 import dev.stator.router.delivery.region.transport.RegionTransport;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.runtime.security.Security;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import io.prometheus.client.CollectorRegistry;
 
 /** The region components of one router. */
@@ -20,7 +21,11 @@ public record RegionWiring(RegionTransport transport, RegionPairing pairing, Reg
   public static RegionWiring create(
       String region, PropertyStore properties, Security security, CollectorRegistry registry) {
     var directory = new RegionDirectory(region, properties::image, security);
-    var transport = new RegionTransport(directory, security.audit());
+    var transport =
+        new RegionTransport(
+            directory,
+            security.audit(),
+            security.enabled() ? security.tls().handshakes() : new HandshakeCounts());
     registry.register(new RegionMetrics(transport));
     return new RegionWiring(
         transport, new RegionPairing(region, properties, security), new RegionCipher(directory));

@@ -2,6 +2,7 @@ package dev.stator.router.request.http.socket;
 
 import dev.stator.runtime.security.connection.PlaintextPeerException;
 import dev.stator.runtime.security.connection.TlsStream;
+import dev.stator.runtime.security.tls.HandshakeCounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -65,8 +66,15 @@ public final class ClientSocket extends ChannelDuplexHandler {
    * Requires TLS, and gets the engine when its first byte arrives. Any other input raises a {@link
    * PlaintextPeerException} in the pipeline.
    */
-  public void requireTls(Supplier<SSLEngine> engine, HandshakeAdmission admission) {
-    pendingTls = () -> new Tls(engine.get(), handshakeExecutor(admission));
+  public void requireTls(
+      Supplier<SSLEngine> engine, HandshakeAdmission admission, HandshakeCounts counts) {
+    pendingTls =
+        () -> {
+          var counted = counts.begin(HandshakeCounts.Port.API);
+          var handler = new Tls(engine.get(), handshakeExecutor(admission));
+          counted.follow(handler);
+          return handler;
+        };
   }
 
   /** Keeps the computations of a handshake off the event loop. The first one awaits admission. */
