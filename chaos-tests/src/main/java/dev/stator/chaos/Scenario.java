@@ -12,6 +12,7 @@ import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.mistake.MistakeRunner;
 import dev.stator.chaos.fault.schedule.Fault;
 import dev.stator.chaos.fault.schedule.FaultSchedule;
+import dev.stator.chaos.handshake.HandshakeCheck;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.CounterWorkload;
 import dev.stator.chaos.workload.DynamoStore;
@@ -61,6 +62,7 @@ final class Scenario implements AutoCloseable {
   private @Nullable TriggerReceiver receiver;
   private @Nullable BalancerCheck balancerCheck;
   private @Nullable RecoveryCheck recovery;
+  private @Nullable HandshakeCheck handshakes;
   private @Nullable MistakeRunner mistakes;
   private final long startNanos = History.now();
   private final SetWorkload set = new SetWorkload();
@@ -107,6 +109,12 @@ final class Scenario implements AutoCloseable {
     var topology = cluster.topology();
     if (options.load().includes("stream")) {
       addTrigger();
+    }
+    // A misconfigured process repeats its handshakes until the mistake is undone.
+    if (options.secure() && options.mistakes().isEmpty()) {
+      handshakes =
+          new HandshakeCheck(topology, driver, options.faults().contains(FaultKind.CLOCK_JUMP));
+      handshakes.start();
     }
     var schedule =
         options.powerCuts() > 0
@@ -273,6 +281,9 @@ final class Scenario implements AutoCloseable {
     if (recovery != null) {
       verdicts.put(RecoveryCheck.CHECKER, recovery.judge());
     }
+    if (handshakes != null) {
+      verdicts.put(HandshakeCheck.CHECKER, judge(handshakes));
+    }
     if (mistakes != null) {
       verdicts.put(MistakeRunner.CHECKER, mistakes.judge());
     }
@@ -316,6 +327,15 @@ final class Scenario implements AutoCloseable {
     return verdicts;
   }
 
+  private Verdict judge(HandshakeCheck check) {
+    for (String member : cluster.topology().names()) {
+      ClusterUnderTest.await(
+          "the metrics of " + member, COVERAGE_TIMEOUT, () -> check.read(member));
+    }
+    check.close();
+    return check.judge();
+  }
+
   void writeHistory(Path file) throws IOException {
     try (var out = new HistoryWriter(file, startNanos)) {
       for (var part : parts) {
@@ -345,6 +365,9 @@ final class Scenario implements AutoCloseable {
 
   @Override
   public void close() {
+    if (handshakes != null) {
+      handshakes.close();
+    }
     if (restores != null) {
       restores.close();
     }
