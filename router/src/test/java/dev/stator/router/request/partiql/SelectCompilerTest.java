@@ -58,6 +58,21 @@ class SelectCompilerTest {
   }
 
   @Test
+  void aSelectListWithManyOperandsShortensThePage() {
+    for (int s = 0; s < 400; s++) {
+      router.call("PutItem", "{'TableName':'Grid','Item':{'p':{'N':'1'},'s':{'N':'" + s + "'}}}");
+    }
+    var column = "s IN [" + "a,".repeat(98) + "a], ";
+
+    var reply =
+        router.call(
+            "ExecuteStatement",
+            "{'Statement':'SELECT " + column.repeat(32) + "s FROM Grid WHERE p = 1'}");
+
+    assertEquals((1 << 20) / 3_201, Pattern.compile("'_1'").matcher(reply).results().count());
+  }
+
+  @Test
   void contradictionsReadNothing() {
     assertEquals("{'Items':[]}", explain("p = 1 AND s > 5 AND s < 5"));
     assertEquals("{'Items':[]}", explain("p = 1 AND p = 2"));
