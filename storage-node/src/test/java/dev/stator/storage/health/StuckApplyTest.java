@@ -77,4 +77,15 @@ class StuckApplyTest {
     meter.setCommand(null);
     assertEquals(List.of("with the ID 9", Commands.TABLE.name()), stuckAt(MINUTE_NANOS).tables());
   }
+
+  @Test
+  void allTablesOfAnEntryAreNamedAfterItsLastCommand() {
+    var seen = new ArrayList<@Nullable StuckApply>();
+    replica.current().meter().reportRequests(_ -> seen.add(stuckAt(System.nanoTime() + MINUTE_NANOS)));
+    var other = Commands.write(Commands.table(0x03000000, 1), "a", new ItemWrite.Operation.Delete(), null);
+
+    replica.apply(Commands.command(Commands.put("a", 1)), Commands.command(other));
+
+    assertEquals(2, seen.getFirst().tables().size());
+  }
 }
