@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * for tables that come and go. None of them names a guarded item, and none deletes or changes the
  * table that is fuzzed.
  */
-final class RandomRequests {
+public final class RandomRequests {
   private static final List<String> WORDS =
       List.of(
           "",
@@ -32,7 +32,7 @@ final class RandomRequests {
   private final RandomTables passing;
   private final PartiqlRequests partiql;
 
-  RandomRequests(RandomGenerator random, String table) {
+  public RandomRequests(RandomGenerator random, String table) {
     this.random = random;
     this.expressions = new RandomExpressions(random);
     this.table = table;
@@ -45,7 +45,7 @@ final class RandomRequests {
    *
    * @param begin what names a table that must not become another one's name; perhaps nothing
    */
-  record Request(String operation, String begin, String rest) {
+  public record Request(String operation, String begin, String rest) {
     Request(String operation, String json) {
       this(operation, "", json);
     }
@@ -60,7 +60,7 @@ final class RandomRequests {
     partiql.observe(response);
   }
 
-  Request next() {
+  public Request next() {
     if (random.nextInt(4) == 0) {
       return partiql.next();
     }
