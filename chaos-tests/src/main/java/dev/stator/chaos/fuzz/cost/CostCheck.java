@@ -124,7 +124,7 @@ final class CostCheck {
       return finding(
           Kind.NO_RESPONSE, larger, "none within " + Connection.TIMEOUT.toSeconds() + " s");
     }
-    if (response.status() == 500 && !response.text().contains(UNDECODABLE)) {
+    if (response.status() >= 500 && !response.text().contains(UNDECODABLE)) {
       return finding(Kind.SERVER_ERROR, larger, response.toString());
     }
     if (!response.isOk() && response.text().length() > ERROR_BYTES_MAX) {

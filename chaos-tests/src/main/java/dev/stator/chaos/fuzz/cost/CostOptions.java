@@ -27,7 +27,7 @@ record CostOptions(
       usage: ./build cost [OPTIONS]
       Sends requests of every operation and port, in which one dimension grows tenfold at a time, to a
       secure router and a single node. A request fails if ten times the size costs more than fifteen
-      times the CPU or allocation, if memory remains in the heap, if the response is a 500, an error of
+      times the CPU or allocation, if memory remains in the heap, if the response is a 5xx, an error of
       more than 32 KiB or missing, or if a server exits. The run then continues, with new servers if needed.
 
       A round sends every request in a random order. Sizes end at 400 KB in round 1, and at a random

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 /** Checks the cost of growing requests from the command line. */
 public final class CostRun {
   private static final int FIRST_ROUND_BYTES = 400_000;
-  private static final int TRIALS_PER_HEAP_CHECK = 200;
+  private static final int TRIALS_PER_HEAP_CHECK = 400;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
   private final CostOptions options;

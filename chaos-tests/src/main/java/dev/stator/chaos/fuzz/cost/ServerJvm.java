@@ -29,11 +29,9 @@ final class ServerJvm implements AutoCloseable {
   private final ProcessHandle handle;
   private final MBeanServerConnection beans;
   private final ThreadMXBean threads;
-  private final Thread shutdownHook;
 
-  private ServerJvm(ChildProcess process, Thread shutdownHook) throws IOException {
+  private ServerJvm(ChildProcess process) throws IOException {
     this.process = process;
-    this.shutdownHook = shutdownHook;
     this.handle = ProcessHandle.of(process.pid()).orElseThrow();
     this.beans = attach(process.pid());
     this.threads = ManagementFactory.getPlatformMXBean(beans, ThreadMXBean.class);
@@ -55,10 +53,13 @@ final class ServerJvm implements AutoCloseable {
                 Program.distribution().resolve("../../bin/stator").normalize().toString()));
     command.addAll(arguments);
     var process = ChildProcess.start(command, log);
-    var shutdownHook = new Thread(process::close);
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
     process.awaitReady(() -> read(log).contains(banner), START_TIMEOUT);
-    return new ServerJvm(process, shutdownHook);
+    try {
+      return new ServerJvm(process);
+    } catch (IOException | RuntimeException e) {
+      process.close();
+      throw e;
+    }
   }
 
   @SuppressWarnings("BanJNDI") // The address is that of a child process.
@@ -111,6 +112,5 @@ final class ServerJvm implements AutoCloseable {
   public void close() {
     handle.destroyForcibly();
     process.close();
-    Runtime.getRuntime().removeShutdownHook(shutdownHook);
   }
 }

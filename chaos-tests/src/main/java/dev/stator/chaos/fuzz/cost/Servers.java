@@ -8,11 +8,13 @@ import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.retry.Poll;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +36,17 @@ final class Servers implements Target {
 
   private final Path data = Files.createTempDirectory("stator-cost-");
   private final SecurityDirectory keys = SecurityDirectory.create(data.resolve("security"));
-  private final List<ServerJvm> jvms = new ArrayList<>();
+  private final List<ServerJvm> jvms = new CopyOnWriteArrayList<>();
   private final List<Client> clients = new ArrayList<>();
+
+  private final Thread shutdownHook = new Thread(this::discard);
 
   private Servers() throws IOException {}
 
   /** Starts the processes, and creates the tables and identities that the requests name. */
   static Servers start(Memory memory, Path logs) throws IOException, InterruptedException {
     var servers = new Servers();
+    Runtime.getRuntime().addShutdownHook(servers.shutdownHook);
     try {
       DurableFile.delete(logs);
       Files.createDirectories(logs);
@@ -177,9 +182,18 @@ final class Servers implements Target {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     clients.forEach(Client::close);
+    discard();
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
+  }
+
+  private synchronized void discard() {
     jvms.forEach(ServerJvm::close);
-    DurableFile.delete(data);
+    try {
+      DurableFile.delete(data);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

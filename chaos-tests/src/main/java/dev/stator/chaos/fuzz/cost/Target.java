@@ -37,5 +37,5 @@ interface Target extends AutoCloseable {
   boolean hasExited() throws InterruptedException;
 
   @Override
-  void close() throws IOException;
+  void close();
 }

@@ -13,7 +13,10 @@ import java.util.List;
 final class ConsoleRequests {
   private static final int BYTES_MAX = ConsoleInput.BYTES_MAX - 2_000;
 
-  /** Each line has calls and their members. Calls that change the cluster name absent parts. */
+  /**
+   * Each line has calls and their members. Jobs name absent partitions and nodes, and triggers a
+   * table without a stream.
+   */
   private static final String CALLS =
       """
       session,sign-out,backups/cluster,backups/counts,schedules/list {}
@@ -25,7 +28,7 @@ final class ConsoleRequests {
       tables/named {}
       policies/check {'document':'{}','trust':false}
       schedules/preview,schedules/add,schedules/change {'name':'a','cluster':false,\
-      'tables':['Absent'],'keepCount':1,'keepMillis':86400000,'daily':'01:00','revision':'a',\
+      'tables':['Settings'],'keepCount':1,'keepMillis':86400000,'daily':'01:00','revision':'a',\
       'confirmation':'a'}
       schedules/runs,schedules/remove {'name':'a','everyMillis':1,'confirmation':'a'}
       cluster/partitions {'search':'a','node':'a','sort':'id','descending':true,'problems':false,\
@@ -38,7 +41,7 @@ final class ConsoleRequests {
       'startMillis':1,'endMillis':2}
       history/events {'search':'a','category':'a','problems':false,'page':1,'pageSize':1}
       slow-requests/list {'table':'Items','requestId':'a','limit':1}
-      triggers/add {'table':'Settings','url':'@URL@','authorization':'a','filters':['{}'],\
+      triggers/add {'table':'Stored','url':'@URL@','authorization':'a','filters':['{}'],\
       'batchSize':1,'batchWindowSeconds':1,'timeoutSeconds':1,'bisect':false,'fromStart':false,\
       'reportFailures':false}
       triggers/pause,triggers/resume,triggers/remove {'table':'Settings','trigger':999999}

@@ -52,6 +52,8 @@ public final class GrowingRequests {
                 ,'GlobalSecondaryIndexes':[{'IndexName':'index0','Projection':{'ProjectionType':'ALL'},\
                 'KeySchema':[{'AttributeName':'p','KeyType':'HASH'}]}]\
                 """));
+    var item = Json.of("{'TableName':'Items','Item':{'p':{'S':'kept'},'s':{'N':'1'}}}");
+    all.add(Request.Api.dynamoDb("PutItem", item));
     all.addAll(IamRequests.preparation());
     return all;
   }

@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 final class IamRequests {
   private static final String ARN = "arn:aws:iam::000000000000:";
   private static final int BYTES_MAX = QueryRequest.BODY_BYTES_MAX - 10_000;
+
+  /** Optional parameters that are sent. Without a UserName, a request could change the caller. */
+  private static final Set<String> USUAL = Set.of("UserName", "PolicyInputList[]", "ActionNames[]");
 
   private final Operation operation;
 
@@ -90,8 +94,7 @@ final class IamRequests {
     var form = new StringBuilder("Action=" + operation.name() + "&Version=" + service.version());
     for (var parameter : operation.parameters()) {
       var name = parameter.name();
-      // Without a UserName, some operations would change the caller.
-      if ((parameter.required() || name.equals("UserName")) && !name.equals(replaced)) {
+      if ((parameter.required() || USUAL.contains(name)) && !name.equals(replaced)) {
         form.append(pair(name, 0, sample(parameter)));
       }
     }

@@ -12,9 +12,11 @@ import java.util.stream.Stream;
 final class LanguageGrowths {
   private static final int EXPRESSION_BYTES = Limits.EXPRESSION_BYTES_MAX - 96;
   private static final int STATEMENT_BYTES = 8_000;
-  private static final int POLICY_BYTES = 20_000;
+  private static final int POLICY_BYTES = 15_000;
   private static final String SELECT = "SELECT * FROM Items WHERE ";
-  private static final String KEY = "p = 'a' AND s = 1";
+  private static final String KEY = "p = 'kept' AND s = 1";
+
+  private static final String ALLOW = Json.of("'Effect':'Allow'");
 
   private LanguageGrowths() {}
 
@@ -29,17 +31,18 @@ final class LanguageGrowths {
       case "UpdateExpression" -> upTo(EXPRESSION_BYTES, updates());
       case "ProjectionExpression" -> upTo(EXPRESSION_BYTES, projections());
       case "Statement" -> upTo(STATEMENT_BYTES, statements());
-      case "Policy",
-          "ResourcePolicy",
-          "PolicyDocument",
+      case "Policy", "ResourcePolicy" ->
+          policiesAtTwoLimits().stream()
+              .map(each ->
+                  each.map(json ->
+                      json.replace(ALLOW, Json.of("'Principal':{'AWS':'000000000000'},") + ALLOW)))
+              .toList();
+      case "PolicyDocument",
           "AssumeRolePolicyDocument",
           "ExpectedDocument",
           "PolicyInputList[]",
           "document" ->
-          Stream.concat(
-                  policies().stream(),
-                  upTo(POLICY_BYTES, policies()).stream().map(each -> each.prefixed("short-")))
-              .toList();
+          policiesAtTwoLimits();
       case "filters" -> filters();
       default -> List.of();
     };
@@ -192,6 +195,12 @@ final class LanguageGrowths {
         nested("appends", "list_append([1],", "[1]", ")"));
   }
 
+  /** Short policies are parsed completely, and long ones may be refused for their length. */
+  private static List<Growth> policiesAtTwoLimits() {
+    var shortOnes = upTo(POLICY_BYTES, policies()).stream().map(each -> each.prefixed("short-"));
+    return Stream.concat(policies().stream(), shortOnes).toList();
+  }
+
   private static List<Growth> policies() {
     var condition = "'Resource':'*','Condition':{%s}";
     return List.of(
@@ -232,7 +241,7 @@ final class LanguageGrowths {
   }
 
   static String statement(String members, Object... arguments) {
-    return Json.of("{'Effect':'Allow','Action':'dynamodb:Scan'," + members + "}", arguments);
+    return Json.of("{" + ALLOW + ",'Action':'dynamodb:Scan'," + members + "}", arguments);
   }
 
   private static List<Growth> filters() {

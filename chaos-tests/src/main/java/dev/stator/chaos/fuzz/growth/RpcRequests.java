@@ -124,6 +124,13 @@ final class RpcRequests {
       if (name.equals("request_id")
           && field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING) {
         builder.setField(field, ByteString.copyFromUtf8("%016x".formatted(text.hashCode())));
+      } else if (name.equals("batch_size")) {
+        builder.setField(field, 1);
+      } else if (name.equals("timeout_millis")
+          && field.getJavaType() == FieldDescriptor.JavaType.LONG) {
+        builder.setField(field, 1_000L);
+      } else if (name.equals("record_age_max_seconds")) {
+        builder.setField(field, -1);
       } else if (!sample(name).isEmpty()
           && !field.isRepeated()
           && field.getJavaType() == FieldDescriptor.JavaType.STRING) {
@@ -155,7 +162,7 @@ final class RpcRequests {
     return switch (field) {
       case "account" -> "000000000000";
       case "region" -> "us-east-1";
-      case "table" -> "Settings";
+      case "table" -> "Stored";
       case "http" -> Request.Variable.URL.marker();
       default -> "";
     };

@@ -138,7 +138,7 @@ record Samples(String table) {
       usePlaceholder(structure, members, name.endsWith("Names"));
     }
     if (name.equals("Parameters")) {
-      members.put("Statement", Json.quote("UPDATE Items SET a = ? WHERE p = 'a' AND s = 1"));
+      members.put("Statement", Json.quote("UPDATE Items SET a = ? WHERE p = 'kept' AND s = 1"));
     }
     if (name.equals("AttributeValueList")) {
       members.put("ComparisonOperator", Json.quote("IN"));
@@ -171,6 +171,7 @@ record Samples(String table) {
       var name = member.name();
       if (member.required()
           || USUAL.contains(name)
+          || structure.name().equals("Tag")
           || (name.equals("BillingMode") && structure.member("KeySchema") != null)
           || (name.equals("Tags") && structure.member("ResourceArn") != null)
           || (members.isEmpty() && isUnion(structure))) {

@@ -110,6 +110,7 @@ public final class GrpcServer implements AutoCloseable {
     if (security.enabled()) {
       GrpcTls.configure(builder, security);
     }
+    builder.intercept(new StatusLimit());
     try {
       var started = new GrpcServer(builder.build().start(), events, executor);
       var inProcess = InProcessTransport.current(security);

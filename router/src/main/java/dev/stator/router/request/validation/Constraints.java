@@ -170,7 +170,7 @@ public final class Constraints {
   }
 
   private void pattern(Path path, @Nullable Pattern pattern, String value) {
-    if (pattern != null && !pattern.matcher(value).matches()) {
+    if (pattern != null && !LinearPatterns.matches(pattern, value)) {
       error(path, value, "Member must satisfy regular expression pattern: " + pattern);
     }
   }
