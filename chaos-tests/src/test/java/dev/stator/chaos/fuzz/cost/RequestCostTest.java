@@ -25,11 +25,20 @@ class RequestCostTest {
   /** Requests of each port, and those that have had excessive costs. */
   private static final List<String> COSTS =
       List.of(
-          "PutItem/Item:duplicate-strings",
+          "PutItem/Item:(duplicate-strings|names|nested-maps)",
           "TransactWriteItems/TransactItems:repeated-element",
-          "BatchWriteItem/RequestItems.*PutRequest.Item:zeros",
+          "BatchWriteItem/RequestItems(.*PutRequest.Item:zeros|:long-name-and-elements)",
           "DeleteItem/stored:(Expected|contains-string)",
-          "http:gzip/.*");
+          "UpdateItem/stored:(copies|reused-value)",
+          "ExecuteStatement/Statement:(where-groups|keys)",
+          "CreateTable/TableName:symbols",
+          "AutoScaling.PutScalingPolicy/ResourceId:symbols",
+          "iam:PutUserPolicy/PolicyDocument:statements",
+          "console:cluster/drain/node:letters",
+          "dax:UpdateItem/2:value-(big-integer|duplicates)",
+          "rpc:SubmitJob/spec.drain:letters",
+          "metrics:/ready/query",
+          "http:gzip/members");
 
   private static final List<String> RETENTION = List.of("PutItem/Item:map-long-names");
 
