@@ -75,7 +75,9 @@ class LinearPatternsTest {
     var alphabet = "aZ0._-!\n";
     for (int i = 0; i < 5_000; i++) {
       var text = new StringBuilder();
-      random.ints(random.nextInt(6), 0, alphabet.length()).forEach(c -> text.append(alphabet.charAt(c)));
+      random
+          .ints(random.nextInt(6), 0, alphabet.length())
+          .forEach(c -> text.append(alphabet.charAt(c)));
       for (var pattern : patterns.values()) {
         assertEquals(
             pattern.matcher(text).matches(), LinearPatterns.matches(pattern, text), text::toString);
