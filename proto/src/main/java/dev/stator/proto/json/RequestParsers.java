@@ -9,18 +9,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the parsers of API requests, which are UTF-8 without a byte order mark. Thread-safe.
+ * Parses API requests, which are UTF-8 without a byte order mark. Thread-safe.
  *
  * <p>Most requests repeat the same few names, and Jackson's cache saves a string for each of them.
  * Jackson limits only the number of cached names. This class therefore counts the bytes of the
- * names that miss the cache, and replaces the cache once they exceed a limit. A large body does not
- * use the cache, because it could add any amount before the next check.
+ * names that miss the cache. At the limit it replaces the cache, and the request that has reached
+ * the limit starts again without one.
  */
 public final class RequestParsers {
   /** The parsers of this process. */
   public static final RequestParsers SHARED = new RequestParsers();
-
-  static final int CACHED_BODY_BYTES_MAX = 128 << 10;
 
   /** Holds as many short names as Jackson keeps at most. */
   static final int CACHE_BYTES_MAX = 1_280 << 10;
@@ -37,27 +35,27 @@ public final class RequestParsers {
   private static final int DEPTH_MAX = 3_400;
 
   private final JsonFactory uncached = factory(null);
-  private volatile Cache cache = new Cache(new AtomicLong());
+  private volatile JsonFactory cached = factory(new AtomicLong());
 
-  private record Cache(JsonFactory factory, AtomicLong bytes) {
-    Cache(AtomicLong bytes) {
-      this(RequestParsers.factory(bytes), bytes);
-    }
+  /** Reads a body from its start. It can be called twice, and must let I/O exceptions pass. */
+  public interface Reading<T> {
+    T read(JsonParser parser) throws IOException;
   }
 
   RequestParsers() {}
 
-  /** Returns a parser, which throws {@link NameTooLongException} for a name of more than 1 MiB. */
-  public JsonParser open(byte[] body, int length) throws IOException {
-    if (length > CACHED_BODY_BYTES_MAX) {
-      return uncached.createParser(body, 0, length);
+  /**
+   * @throws NameTooLongException for a name of more than 1 MiB
+   */
+  public <T> T parse(byte[] body, int length, Reading<T> reading) throws IOException {
+    try (var parser = cached.createParser(body, 0, length)) {
+      return reading.read(parser);
+    } catch (CacheFullException e) {
+      cached = factory(new AtomicLong());
     }
-    var current = cache;
-    if (current.bytes.get() > CACHE_BYTES_MAX) {
-      current = new Cache(new AtomicLong());
-      cache = current;
+    try (var parser = uncached.createParser(body, 0, length)) {
+      return reading.read(parser);
     }
-    return current.factory.createParser(body, 0, length);
   }
 
   /**
@@ -92,9 +90,19 @@ public final class RequestParsers {
       if (length > NAME_BYTES_MAX) {
         throw new NameTooLongException();
       }
-      if (cachedBytes != null) {
-        cachedBytes.addAndGet(NAME_OVERHEAD_BYTES + (long) COPIES * length);
+      if (cachedBytes != null
+          && cachedBytes.addAndGet(NAME_OVERHEAD_BYTES + (long) COPIES * length)
+              > CACHE_BYTES_MAX) {
+        throw new CacheFullException();
       }
+    }
+  }
+
+  private static final class CacheFullException extends StreamConstraintsException {
+    private static final long serialVersionUID = 1L;
+
+    CacheFullException() {
+      super("The cache of names is full");
     }
   }
 }

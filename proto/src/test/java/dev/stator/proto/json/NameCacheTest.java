@@ -14,15 +14,16 @@ import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A name is cached if two parsers return the same object for it. */
 class NameCacheTest {
   private final RequestParsers requests = new RequestParsers();
 
-  private static byte[] object(String name, int blanks) {
-    return ("{\"" + name + "\":1}" + " ".repeat(blanks)).getBytes(StandardCharsets.UTF_8);
+  private static byte[] object(String name) {
+    return ("{\"" + name + "\":1}").getBytes(StandardCharsets.UTF_8);
   }
 
   private static String firstName(JsonParser opened) throws IOException {
@@ -32,45 +33,37 @@ class NameCacheTest {
     }
   }
 
-  private String read(String name, int blanks) throws IOException {
-    byte[] body = object(name, blanks);
-    return firstName(requests.open(body, body.length));
+  private String read(byte[] body) throws IOException {
+    return requests.parse(body, body.length, NameCacheTest::firstName);
   }
 
   @Test
   void repeatedNamesOfRequestsStayCached() throws IOException {
-    var first = read("name", 0);
+    var first = read(object("name"));
     for (int i = 0; i < 20_000; i++) {
-      assertSame(first, read("name", 0));
+      assertSame(first, read(object("name")));
     }
   }
 
-  @Test
-  void theCacheOfRequestsIsBoundedInBytes() throws IOException {
-    var first = read("name", 0);
-    int length = 60_000;
-    for (int i = 0; i <= RequestParsers.CACHE_BYTES_MAX / (2 * length); i++) {
-      read(i + "x".repeat(length), 0);
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 60_000, 1_000_000})
+  void theCacheOfRequestsIsBoundedInBytes(int length) throws IOException {
+    var first = read(object("name"));
+    for (int i = 0; i <= RequestParsers.CACHE_BYTES_MAX / (100 + 2 * length); i++) {
+      var name = i + "ä" + "x".repeat(length);
+      assertEquals(name, read(object(name)));
     }
-    var second = read("name", 0);
+    var second = read(object("name"));
     assertNotSame(first, second);
-    assertSame(second, read("name", 0));
+    assertSame(second, read(object("name")));
   }
 
-  @Test
-  void aLargeRequestCachesNothing() throws IOException {
-    int blanks = RequestParsers.CACHED_BODY_BYTES_MAX;
-    assertEquals("näme", read("näme", blanks));
-    assertNotSame(read("name", blanks), read("name", blanks));
-  }
-
-  @Test
-  void invalidUtf8IsRefusedWithAndWithoutTheCache() {
-    for (int blanks : List.of(0, RequestParsers.CACHED_BODY_BYTES_MAX)) {
-      byte[] body = object("name", blanks);
-      body[3] = (byte) 0xff;
-      assertThrows(IOException.class, () -> firstName(requests.open(body, body.length)));
-    }
+  @ParameterizedTest
+  @ValueSource(ints = {10, 1_000_000})
+  void invalidUtf8IsRefusedWithAndWithoutTheCache(int length) {
+    byte[] body = object("x".repeat(length));
+    body[length] = (byte) 0xff;
+    assertThrows(IOException.class, () -> read(body));
   }
 
   @Test
@@ -85,7 +78,7 @@ class NameCacheTest {
       }
     }
     assertTrue(factories.contains(JsonFactories.STANDARD));
-    byte[] body = object("name", 0);
+    byte[] body = object("name");
     for (var factory : factories) {
       assertNotSame(firstName(factory.createParser(body)), firstName(factory.createParser(body)));
       assertTrue(factory._getRecyclerPool() instanceof BufferPool);

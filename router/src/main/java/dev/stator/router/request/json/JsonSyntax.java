@@ -10,12 +10,11 @@ public final class JsonSyntax {
 
   /** Whether {@code body} is one JSON value and nothing else, within the limits of requests. */
   public static boolean isWellFormed(byte[] body) {
-    try (var parser = RequestParsers.SHARED.open(body, body.length)) {
-      if (parser.nextToken() == null) {
-        return false;
-      }
-      parser.skipChildren();
-      return parser.nextToken() == null;
+    try {
+      return RequestParsers.SHARED.parse(
+          body,
+          body.length,
+          parser -> parser.nextToken() != null && parser.skipChildren().nextToken() == null);
     } catch (NameTooLongException e) {
       return true; // The request already has the error for that name.
     } catch (IOException e) {

@@ -52,16 +52,16 @@ public final class RequestReader {
     var elements = new ElementMeter(memory);
     if (shape.isOfItems() && !shape.name().equals("BatchWriteItemInput")) {
       try {
-        return new RequestReader(length, Rules.NEWER, elements).request(body, shape);
+        return read(body, length, shape, Rules.NEWER, elements);
       } catch (RequestException e) {
         if (e.code() == ErrorCode.THROTTLING) {
           throw e;
         }
-        elements.restart(); // the older rules decide, and produce the error
+        // the older rules decide, and produce the error
       }
     }
     try {
-      var members = new RequestReader(length, Rules.OLDER, elements).request(body, shape);
+      var members = read(body, length, shape, Rules.OLDER, elements);
       members.judgeByOlderRules();
       return members;
     } catch (RequestException e) {
@@ -69,19 +69,28 @@ public final class RequestReader {
     }
   }
 
-  private Members request(byte[] body, Shape.Structure shape) {
-    try (var parser = RequestParsers.SHARED.open(body, length)) {
-      if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw notJson();
-      }
-      var members = structure(parser, shape);
-      if (parser.nextToken() != null) {
-        throw notJson();
-      }
-      return members;
+  private static Members read(
+      byte[] body, int length, Shape.Structure shape, Rules rules, ElementMeter elements) {
+    try {
+      return RequestParsers.SHARED.parse(
+          body,
+          length,
+          parser -> new RequestReader(length, rules, elements).request(parser, shape));
     } catch (IOException e) {
       throw notJson();
     }
+  }
+
+  private Members request(JsonParser parser, Shape.Structure shape) throws IOException {
+    elements.restart();
+    if (parser.nextToken() != JsonToken.START_OBJECT) {
+      throw notJson();
+    }
+    var members = structure(parser, shape);
+    if (parser.nextToken() != null) {
+      throw notJson();
+    }
+    return members;
   }
 
   /** DynamoDB gives no details for a body that it cannot parse. */

@@ -168,6 +168,14 @@ class LargeInputTest {
     assertEquals("{}", router.call("DeleteItem", "{" + key(KEY) + condition + "}}"));
   }
 
+  @Test
+  void anItemWithMoreNamesThanAreCachedIsReadCompletely() {
+    var map = "{'M':{" + times(20_000, i -> "'" + i + "':{'N':'1'}") + "}}";
+    assertEquals("{}", router.call("PutItem", "{" + put(map) + "}"));
+    var reply = router.call("GetItem", "{" + key(KEY) + "}");
+    assertTrue(reply.contains(map));
+  }
+
   /** The test's own copies of the body and the parser's strings take part of each limit. */
   @Test
   void aRefusalAllocatesLittleMoreThanTheRequest() {
