@@ -49,7 +49,7 @@ class ErrorTextTest {
         FindingFilter=1 FreeText=1 ImportTaskHandler=1 ObjectStoreConfig=1 ReopenSchedule=1
         ServiceErrors=1
       Not error text:
-        JobRecord=1 Pem=1 RecoverCommand=1 SourceComparisons=1 ThreadLimit=1
+        JobRecord=1 Pem=1 SourceComparisons=1 ThreadLimit=1
       """;
 
   private static final String COMPARES =
