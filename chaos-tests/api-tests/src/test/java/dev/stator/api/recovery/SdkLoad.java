@@ -74,10 +74,7 @@ final class SdkLoad implements AutoCloseable {
     }
     var _ =
         timer.scheduleAtFixedRate(
-            this::start,
-            0,
-            1_000_000 / REQUESTS_PER_SECOND,
-            TimeUnit.MICROSECONDS);
+            this::start, 0, 1_000_000 / REQUESTS_PER_SECOND, TimeUnit.MICROSECONDS);
   }
 
   private void start() {
