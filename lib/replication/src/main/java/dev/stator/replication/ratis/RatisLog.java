@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.election.ElectionTimer;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.SharedProcess;
 import dev.stator.replication.memory.LogMemory;
@@ -74,13 +75,13 @@ final class RatisLog implements EntryLog {
       BooleanSupplier contended,
       ElectionBackoff backoff,
       @Nullable SharedProcess shared) {
-    this.electionTimer = new ElectionTimer(this, group.getUuid(), backoff, shared);
     this.cpuShortage = cpuShortage;
     this.pacing = new FollowerPacing(cpuShortage, contended);
     this.server = server;
     this.electionTimeout =
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
     this.candidacy = new Candidacy(electionTimeout);
+this.electionTimer = new ElectionTimer(this::division, candidacy, group.getUuid(), backoff, shared);
     this.group = group;
     this.terms = new VoterTerms(server, group.getUuid(), () -> Objects.requireNonNull(division));
     this.calls = calls;

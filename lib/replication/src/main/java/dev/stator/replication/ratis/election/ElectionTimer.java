@@ -1,7 +1,8 @@
-package dev.stator.replication.ratis;
+package dev.stator.replication.ratis.election;
 
+import org.apache.ratis.util.function.CheckedSupplier;
+import org.apache.ratis.server.RaftServer;
 import dev.stator.replication.SharedProcess;
-import dev.stator.replication.ratis.election.ElectionBackoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -18,59 +19,62 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a {@link SharedProcess}, a follower campaigns only while no replica leads or campaigns.
  */
-final class ElectionTimer {
+public final class ElectionTimer {
   /** Bounds the waits of a leader or candidate in a shared process, in case a peer is stuck. */
   private static final Duration SHARED_PROCESS_WAIT = Duration.ofMinutes(10);
 
-  private final RatisLog log;
+  private final CheckedSupplier<RaftServer.Division, IOException> division;
+  private final Candidacy candidacy;
   private final UUID group;
   private final ElectionBackoff backoff;
   private final @Nullable SharedProcess shared;
   private final FollowerTimerHold hold = new FollowerTimerHold();
 
-  ElectionTimer(RatisLog log, UUID group, ElectionBackoff backoff, @Nullable SharedProcess shared) {
-    this.log = log;
+  public ElectionTimer(CheckedSupplier<RaftServer.Division, IOException> division, Candidacy candidacy, UUID group, ElectionBackoff backoff, @Nullable SharedProcess shared) {
+    this.division = division;
+this.candidacy = candidacy;
     this.group = group;
     this.backoff = backoff;
     this.shared = shared;
   }
 
-  ElectionBackoff backoff() {
+  public ElectionBackoff backoff() {
     return backoff;
   }
 
   /** Holds or releases a follower's timer. Call several times a second. Does not block. */
-  void tick() {
+  public void tick() {
     try {
-      hold.update(log.division(), this::mustWait);
+      var own = division.get();
+ hold.update(own, silence -> mustWait(own.getInfo().getCurrentTerm(), silence));
     } catch (IOException closed) {
       // A closed replica has no timer.
     }
   }
 
-  private boolean mustWait(Duration silence) {
+  private boolean mustWait(long term, Duration silence) {
     return shared != null
-        ? shared.hasLeader(group, log.term()) || shared.hasCandidate(group)
+        ? shared.hasLeader(group, term) || shared.hasCandidate(group)
         : backoff.extra().isPositive() && silence.compareTo(backoff.timeout()) < 0;
   }
 
   /** Fails if this process has the group's leader, because a timer can fire before a tick. */
-  void beforePreVote() throws IOException {
-    if (shared != null && shared.hasLeader(group, log.term())) {
+  public void beforePreVote() throws IOException {
+    if (shared != null && shared.hasLeader(group, division.get().getInfo().getCurrentTerm())) {
       throw new IOException("the leader of group " + group + " runs in this process");
     }
     if (extraNanos() > 0) {
-      DivisionTimeouts.endFirstElection(log.division());
+      DivisionTimeouts.endFirstElection(division.get());
     }
   }
 
   /** Returns how long a candidate waits for votes, in addition to the configured timeout. */
-  long candidateExtraNanos() {
-    return Math.max(extraNanos(), log.candidacy().extraWaitNanos());
+  public long candidateExtraNanos() {
+    return Math.max(extraNanos(), candidacy.extraWaitNanos());
   }
 
   /** Returns the same for a leader, which steps down after two timeouts without a majority. */
-  long leaderExtraNanos() {
+  public long leaderExtraNanos() {
     return 2 * extraNanos();
   }
 
