@@ -1,11 +1,11 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.ratis.election.ElectionTimer;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.SharedProcess;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.election.ElectionBackoff;
+import dev.stator.replication.ratis.election.ElectionTimer;
 import dev.stator.replication.ratis.leader.FollowerAcks;
 import dev.stator.replication.ratis.leader.FollowerPacing;
 import dev.stator.replication.ratis.message.FollowerNotices;
@@ -81,7 +81,8 @@ final class RatisLog implements EntryLog {
     this.electionTimeout =
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
     this.candidacy = new Candidacy(electionTimeout);
-this.electionTimer = new ElectionTimer(this::division, candidacy, group.getUuid(), backoff, shared);
+    this.electionTimer =
+        new ElectionTimer(this::division, candidacy, group.getUuid(), backoff, shared);
     this.group = group;
     this.terms = new VoterTerms(server, group.getUuid(), () -> Objects.requireNonNull(division));
     this.calls = calls;

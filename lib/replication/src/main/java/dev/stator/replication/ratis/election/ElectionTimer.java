@@ -1,13 +1,13 @@
 package dev.stator.replication.ratis.election;
 
-import org.apache.ratis.util.function.CheckedSupplier;
-import org.apache.ratis.server.RaftServer;
 import dev.stator.replication.SharedProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionTimeouts;
 import org.apache.ratis.server.impl.FollowerTimerHold;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +30,14 @@ public final class ElectionTimer {
   private final @Nullable SharedProcess shared;
   private final FollowerTimerHold hold = new FollowerTimerHold();
 
-  public ElectionTimer(CheckedSupplier<RaftServer.Division, IOException> division, Candidacy candidacy, UUID group, ElectionBackoff backoff, @Nullable SharedProcess shared) {
+  public ElectionTimer(
+      CheckedSupplier<RaftServer.Division, IOException> division,
+      Candidacy candidacy,
+      UUID group,
+      ElectionBackoff backoff,
+      @Nullable SharedProcess shared) {
     this.division = division;
-this.candidacy = candidacy;
+    this.candidacy = candidacy;
     this.group = group;
     this.backoff = backoff;
     this.shared = shared;
@@ -46,7 +51,7 @@ this.candidacy = candidacy;
   public void tick() {
     try {
       var own = division.get();
- hold.update(own, silence -> mustWait(own.getInfo().getCurrentTerm(), silence));
+      hold.update(own, silence -> mustWait(own.getInfo().getCurrentTerm(), silence));
     } catch (IOException closed) {
       // A closed replica has no timer.
     }

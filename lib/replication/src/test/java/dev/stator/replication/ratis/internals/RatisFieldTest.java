@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class RatisFieldTest {
   private static final String FROZEN =
       """
+      read server.impl.FollowerState.outstandingOp
       read server.impl.LeaderStateImpl.startupLogEntry
       read server.impl.LeaderStateImpl.updateCommitEvent
       read server.impl.RaftServerImpl.lifeCycle
