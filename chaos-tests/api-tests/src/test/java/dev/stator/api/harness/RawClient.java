@@ -6,16 +6,13 @@ import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.model.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 
 /**
  * Speaks HTTP over a socket, so that a test can send what no SDK would. Requests have a placeholder
@@ -106,24 +103,6 @@ public final class RawClient {
     return new RawConnection(
         sockets.createSocket(address.host(), address.port()),
         new RawSigner(endpoint, region, security.providerFor(address))::sign);
-  }
-
-  /** Connects with the sessions of {@code tls}. The timeout applies to connecting and each read. */
-  public RawConnection connect(SSLContext tls, Duration timeout) throws IOException {
-    var address = HostPort.parse(endpoint.toString());
-    var socket = tls.getSocketFactory().createSocket();
-    try {
-      socket.connect(
-          new InetSocketAddress(address.host(), address.port()), (int) timeout.toMillis());
-      var connection =
-          new RawConnection(
-              socket, new RawSigner(endpoint, region, security.providerFor(address))::sign);
-      socket.setSoTimeout((int) timeout.toMillis());
-      return connection;
-    } catch (IOException e) {
-      socket.close();
-      throw e;
-    }
   }
 
   /** The request that {@link #call} sends, for a test to alter. */

@@ -97,9 +97,9 @@ class GoodputRecoveryTest {
           startNanos,
           RECOVERY_MAX,
           () -> {
-            System.out.println(
-                clients.served() + " clients served in " + clients.attempts() + " attempts");
-            return clients.served() == CLIENTS;
+            String progress = clients.progress();
+System.out.println(progress);
+return progress.startsWith(CLIENTS + " clients served");
           });
     }
   }
@@ -128,7 +128,7 @@ class GoodputRecoveryTest {
     assertTrue(elections < PARTITIONS, elections + " elections while the cluster was starved");
   }
 
-  /** The first of the good periods must end within the limit. */
+  /** The first of the good periods must end within the limit. {@code done} must hold in them. */
   private void awaitGoodput(String phase, long startNanos, Duration limit, BooleanSupplier done)
       throws Exception {
     int good = 0;

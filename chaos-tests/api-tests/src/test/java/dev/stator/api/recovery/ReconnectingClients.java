@@ -1,78 +1,58 @@
 package dev.stator.api.recovery;
 
 import dev.stator.api.harness.RawClient;
-import dev.stator.api.harness.RawConnection;
+import dev.stator.api.harness.RawSigner;
 import dev.stator.client.support.cluster.ThrowawayCluster;
-import dev.stator.runtime.retry.Backoff;
-import java.io.IOException;
+import dev.stator.testing.Checkout;
+import dev.stator.testing.Prerequisites;
+import dev.stator.testing.TestProcess;
 import java.net.URI;
-import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 
 /**
- * Clients that all connect at once, each with a full TLS handshake. Each one retries a read with an
- * SDK's backoff until it succeeds, and then keeps its connection open.
+ * Clients that all connect at once, each with a full TLS handshake, and retry a read until it
+ * succeeds. They run in Node.js, because Java's handshakes would take most of the servers' CPU.
  */
 final class ReconnectingClients implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String SCRIPT = "chaos-tests/api-tests/src/test/resources/recovery/reconnect.js";
+  private static final String REGION = "us-east-1";
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private final AtomicInteger served = new AtomicInteger();
-  private final AtomicInteger attempts = new AtomicInteger();
-  private final TrustManager[] authorities;
-  private final String body;
+  private final TestProcess process;
 
   ReconnectingClients(ThrowawayCluster cluster, String table, int count) {
-    var security = cluster.clientSecurity();
-    authorities = security.authorities().managers();
-    body = "{\"TableName\":\"" + table + "\",\"Key\":{\"pk\":{\"S\":\"key0\"}}}";
-    var routers = cluster.endpoints();
-    for (int i = 0; i < count; i++) {
-      var client =
-          new RawClient(URI.create(routers.get(i % routers.size()).url()), "us-east-1", security);
-      var _ = threads.submit(() -> run(client));
-    }
-  }
-
-  private boolean run(RawClient client) throws GeneralSecurityException, InterruptedException {
-    var tls = SSLContext.getInstance("TLS");
-    tls.init(null, authorities, null);
-    var backoff = Backoff.ofMillis(50, 20_000);
-    while (closed.getCount() > 0) {
-      attempts.incrementAndGet();
-      try (RawConnection connection = client.connect(tls, TIMEOUT)) {
-        if (connection.send(client.request("GetItem", body)).status() == 200) {
-          served.incrementAndGet();
-          closed.await();
-          return true;
-        }
-      } catch (IOException e) {
-        // A timeout or a refusal, which an SDK retries.
+    var command =
+        new ArrayList<>(
+            List.of(
+                Prerequisites.program("node").toString(),
+                Checkout.ROOT.resolve(SCRIPT).toString(),
+                cluster.securityDirectory().caCertificate().toString(),
+                Integer.toString(count)));
+    String body = "{\"TableName\":\"" + table + "\",\"Key\":{\"pk\":{\"S\":\"key0\"}}}";
+    for (var router : cluster.endpoints()) {
+      var endpoint = URI.create(router.url());
+      var signer = new RawSigner(endpoint, REGION, cluster.clientSecurity().providerFor(router));
+      var request = new RawClient(endpoint).request("GetItem", body);
+      var text = new StringBuilder("POST / HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n");
+      for (var header : signer.sign(request, "dynamodb", Clock.systemUTC()).headers()) {
+        text.append(header.name()).append(": ").append(header.value()).append("\r\n");
       }
-      Thread.sleep(backoff.nextWithJitter());
+      byte[] bytes = (text + "\r\n" + body).getBytes(StandardCharsets.UTF_8);
+      command.add(router.port() + "=" + Base64.getEncoder().encodeToString(bytes));
     }
-    return false;
+    process = TestProcess.start(TestProcess.command(command));
   }
 
-  int served() {
-    return served.get();
-  }
-
-  int attempts() {
-    return attempts.get();
+  /** Returns the latest line of the form "N clients served in M attempts". */
+  String progress() {
+    return process.output().lines().reduce("", (_, later) -> later);
   }
 
   @Override
   public void close() {
-    closed.countDown();
-    threads.shutdownNow();
-    threads.close();
+    process.close();
   }
 }

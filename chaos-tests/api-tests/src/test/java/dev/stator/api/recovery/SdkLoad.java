@@ -31,7 +31,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * attempts would use up their timeout before they are sent, whatever the cluster does.
  */
 final class SdkLoad implements AutoCloseable {
-  static final int REQUESTS_PER_SECOND = 300;
+  /** About half of what the servers and their clients can do together on two cores. */
+  static final int REQUESTS_PER_SECOND = 150;
+
   private static final int KEYS = 10_000;
   private static final int CONNECTIONS_PER_ROUTER = 100;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);

@@ -82,7 +82,7 @@ class NodeReportsTest {
   @Test
   void aNodeThatReportsPausesMayBeSilentForLonger() {
     reportLatency("n1", new LatencyReport(0, 0, 0, 0, 0, 500_000, Map.of(), true));
-    nanos.addAndGet(Duration.ofSeconds(15).toNanos());
+    nanos.addAndGet(Duration.ofMillis(16_500).toNanos());
     assertTrue(reports.alive("n1"));
     nanos.addAndGet(1);
     assertFalse(reports.alive("n1"));

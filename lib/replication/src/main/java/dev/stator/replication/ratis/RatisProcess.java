@@ -101,7 +101,6 @@ public final class RatisProcess implements AutoCloseable {
   private final ReplicationLiveness liveness = new ReplicationLiveness(System::nanoTime);
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
-  private long progressChecks;
   private volatile boolean logsOutdated;
   private volatile boolean logsUnchecked;
   private volatile RaftTimings.@Nullable Listener timingListener;
@@ -438,8 +437,7 @@ public final class RatisProcess implements AutoCloseable {
   /** Has its own thread, because {@link #check} can wait for a group's monitor. */
   private Duration checkProgress() {
     // In a shared process, no follower could do better than its leader.
-    boolean countsStalls =
-        config.sharedProcess() == null && ++progressChecks % backoff.factor() == 0;
+    boolean countsStalls = config.sharedProcess() == null;
     for (var each : stateMachines.values()) {
       if (each.runs()) {
         each.log().electionTimer().tick();

@@ -29,7 +29,7 @@ class StarvedGroupTest {
   private static final Duration TIMEOUT = Duration.ofMillis(100);
 
   /** Lengthens a shorter election timeout to 30 seconds. */
-  private static final Duration PAUSE = Duration.ofSeconds(3);
+  private static final Duration PAUSE = Duration.ofSeconds(6);
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 

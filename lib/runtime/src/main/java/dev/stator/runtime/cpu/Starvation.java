@@ -8,14 +8,20 @@ import java.time.Duration;
  * because a process at full load can still answer in time.
  */
 public final class Starvation {
-  /** Shorter pauses occur on healthy machines under load. */
-  private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+  /**
+   * Shorter pauses occur on healthy machines under load. A CPU quota stops a process for less than
+   * its period of 100 ms, however small the quota is.
+   */
+  private static final Duration PAUSE_MIN = Duration.ofMillis(75);
+
+  /** Allows for rare and longer stops, such as a garbage collection with a fraction of a core. */
+  private static final Duration DELAY_MIN = Duration.ofSeconds(4);
 
   /** With such pauses, an election takes seconds, so a leadership transfer is an outage. */
   private static final Duration STARVED_PAUSE_MIN = Duration.ofMillis(250);
 
   /** A request and its reply pass through about this many threads, and each waits for a core. */
-  private static final int PAUSES_PER_ROUND_TRIP = 10;
+  private static final int PAUSES_PER_ROUND_TRIP = 5;
 
   private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 
@@ -26,7 +32,7 @@ public final class Starvation {
     if (pause.compareTo(PAUSE_MIN) < 0) {
       return Duration.ZERO;
     }
-    var delay = pause.multipliedBy(PAUSES_PER_ROUND_TRIP);
+    var delay = DELAY_MIN.plus(pause.multipliedBy(PAUSES_PER_ROUND_TRIP));
     return delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX;
   }
 

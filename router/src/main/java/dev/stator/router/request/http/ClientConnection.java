@@ -104,6 +104,10 @@ public final class ClientConnection {
   /** See {@link RouterAdmission#awaitHandshake}. */
   public void awaitHandshake() throws IOException {
     admission.awaitHandshake(closedByClient);
+    // On a starved router, a client can also time out while its handshake waits for a core.
+    if (!closeCheckBlocks && closeSeen.getAsBoolean()) {
+      throw new IOException("The client has left before the TLS handshake");
+    }
   }
 
   /** A TLS handshake has the deadline of headers, but can be evicted like an idle connection. */

@@ -1,5 +1,7 @@
 package dev.stator.router.request.http;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -143,5 +145,14 @@ class ClientConnectionsTest {
     assertEquals(62 + 15, pool.socketsMax());
     pool.fitTo(new MachineFacts("", 500, 1_024));
     assertFalse(pool.opened(() -> {}).isExcess());
+  }
+
+  @Test
+  void noHandshakeIsComputedForAClientThatHasLeft() throws IOException {
+    open("waiting").awaitHandshake();
+
+    var left = open("left");
+    left.setCloseChecks(() -> false, () -> true);
+    assertThrows(IOException.class, left::awaitHandshake);
   }
 }

@@ -50,11 +50,6 @@ public final class ElectionBackoff {
     return extra;
   }
 
-  /** Returns how many configured timeouts the current one lasts, rounded up. */
-  public long factor() {
-    return Math.ceilDiv(timeout().toNanos(), configured.toNanos());
-  }
-
   /** See {@link Starvation#isStarved}. */
   public boolean isStarved() {
     return starved;

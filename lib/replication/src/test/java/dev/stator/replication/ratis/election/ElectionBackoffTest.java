@@ -9,22 +9,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ElectionBackoffTest {
   @ParameterizedTest
   @CsvSource({
-    "1000,     0,  1000,  1, false",
-    " 200,    99,   200,  1, false",
-    "1000,   150,  1500,  2, false",
-    "1000,   250,  2500,  3, true",
-    "3000,   250,  3000,  1, true",
-    "1000, 60000, 30000, 30, true"
+    "1000,     0,  1000, false",
+    " 200,    74,   200, false",
+    "1000,    80,  4400, false",
+    "1000,   250,  5250, true",
+    "9000,   250,  9000, true",
+    "1000, 60000, 30000, true"
   })
   void theTimeoutFollowsTheLatestPause(
-      long configuredMillis, long pauseMillis, long timeoutMillis, long factor, boolean starved) {
+      long configuredMillis, long pauseMillis, long timeoutMillis, boolean starved) {
     var backoff = new ElectionBackoff("n1", Duration.ofMillis(configuredMillis));
     backoff.update(Duration.ofSeconds(2));
 
     backoff.update(Duration.ofMillis(pauseMillis));
 
     assertEquals(timeoutMillis, backoff.timeout().toMillis());
-    assertEquals(factor, backoff.factor());
     assertEquals(starved, backoff.isStarved());
   }
 }
