@@ -81,8 +81,12 @@ class StuckApplyTest {
   @Test
   void allTablesOfAnEntryAreNamedAfterItsLastCommand() {
     var seen = new ArrayList<@Nullable StuckApply>();
-    replica.current().meter().reportRequests(_ -> seen.add(stuckAt(System.nanoTime() + MINUTE_NANOS)));
-    var other = Commands.write(Commands.table(0x03000000, 1), "a", new ItemWrite.Operation.Delete(), null);
+    replica
+        .current()
+        .meter()
+        .reportRequests(_ -> seen.add(stuckAt(System.nanoTime() + MINUTE_NANOS)));
+    var other =
+        Commands.write(Commands.table(0x03000000, 1), "a", new ItemWrite.Operation.Delete(), null);
 
     replica.apply(Commands.command(Commands.put("a", 1)), Commands.command(other));
 
