@@ -108,14 +108,20 @@ final class LaneServer {
   }
 
   private void answer(int kind, byte[] request, CompletableFuture<byte[]> reply) {
-    PeerServer.answer(service, kind, request)
-        .whenComplete((body, failure) -> {
-          if (failure == null) {
-            reply.complete(body);
-          } else {
-            reply.completeExceptionally(failure);
-          }
-        });
+    CompletableFuture<byte[]> answer;
+    try {
+      answer = PeerServer.answer(service, kind, request);
+    } catch (Error fatal) {
+      reply.completeExceptionally(fatal); // The lane stays open, so the caller would wait.
+      throw fatal;
+    }
+    answer.whenComplete((body, failure) -> {
+      if (failure == null) {
+        reply.complete(body);
+      } else {
+        reply.completeExceptionally(failure);
+      }
+    });
   }
 
   private void refuse(int id, String reason) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class PeerClientTest {
   private static final int ECHO = 1;
   private static final int SLOW = 2;
+  private static final int FATAL = 3;
   private static final byte[] HELLO = {1, 2, 3};
 
   private final CompletableFuture<byte[]> slowReply = new CompletableFuture<>();
@@ -45,6 +46,7 @@ class PeerClientTest {
     return switch (kind) {
       case ECHO -> CompletableFuture.completedFuture(request);
       case SLOW -> slowReply;
+      case FATAL -> throw new AssertionError("a deliberate error");
       default -> throw new IOException("never heard of it");
     };
   }
@@ -86,6 +88,14 @@ class PeerClientTest {
   void aRefusalSaysWhy() throws IOException {
     var refusal = assertThrows(IOException.class, () -> client.call(address, 9, HELLO, () -> {}));
     assertTrue(refusal.toString().contains("never heard of it"), refusal.toString());
+    assertEchoes(client, HELLO);
+  }
+
+  @Test
+  void anErrorInTheServiceFailsOnlyItsCall() throws IOException {
+    var refusal =
+        assertThrows(IOException.class, () -> client.call(address, FATAL, HELLO, () -> {}));
+    assertTrue(refusal.toString().contains("a deliberate error"), refusal.toString());
     assertEchoes(client, HELLO);
   }
 
