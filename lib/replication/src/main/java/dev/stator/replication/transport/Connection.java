@@ -120,6 +120,11 @@ public final class Connection implements AutoCloseable {
         .formatted(peer.role().id(), security.role().id());
   }
 
+  /** Whether the peer of a TLS connection has sent anything. */
+  boolean hasReceived() {
+    return Objects.requireNonNull(tls).hasReceived();
+  }
+
   InetAddress remoteAddress() {
     return socket.getInetAddress();
   }

@@ -67,7 +67,8 @@ final class PeerAuthenticator {
   }
 
   private TlsPeer handshake(Socket socket, Connection connection) throws IOException {
-    try (var counted = security.tls().handshakes().begin(HandshakeCounts.Port.RAFT)) {
+    var counted = security.tls().handshakes().begin(HandshakeCounts.Port.RAFT);
+    try {
       var admitted = connection.handshake(security.tls(), task -> compute(socket, task));
       counted.completed(admitted.session());
       return admitted.peer();
@@ -79,6 +80,10 @@ final class PeerAuthenticator {
         Connection.drain(socket);
       }
       throw e;
+    } finally {
+      if (connection.hasReceived()) {
+        counted.close();
+      }
     }
   }
 

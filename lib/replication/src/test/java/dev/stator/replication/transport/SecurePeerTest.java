@@ -221,6 +221,17 @@ class SecurePeerTest {
   }
 
   @Test
+  void aConnectionThatSendsNothingIsNoFailedHandshake() throws IOException {
+    var security = open(STORAGE_NODE);
+    var listener = closing.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    new Socket(listener.getInetAddress(), listener.getLocalPort()).close();
+
+    assertThrows(
+        IOException.class, () -> new PeerAuthenticator(security).authenticate(listener.accept()));
+    assertEquals(0, security.tls().handshakes().count(Port.RAFT, Result.FAILED));
+  }
+
+  @Test
   void aHandshakeThatIsNotAnsweredTimesOut() throws IOException {
     var silent = closing.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     var client = closing.add(new PeerClient(Duration.ofMillis(100), open(STORAGE_NODE)));

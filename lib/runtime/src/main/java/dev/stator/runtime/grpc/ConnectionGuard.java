@@ -116,7 +116,9 @@ class ConnectionGuard extends ChannelInboundHandlerAdapter {
           .closeFuture()
           .addListener(_ -> {
             begun.close();
-            counted.close();
+            if (receivedAny) {
+              counted.close();
+            }
           });
       super.channelActive(context);
     }

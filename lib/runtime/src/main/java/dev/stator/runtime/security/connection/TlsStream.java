@@ -90,6 +90,11 @@ public final class TlsStream {
     }
   }
 
+  /** Whether the peer has sent anything. A TCP health check sends nothing. */
+  public boolean hasReceived() {
+    return receivedAny;
+  }
+
   /** Returns the content of the next record, which is not empty, or null at the end. */
   public byte @Nullable [] read() throws IOException {
     byte[] content;

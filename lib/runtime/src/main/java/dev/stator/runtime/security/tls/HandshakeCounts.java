@@ -28,7 +28,7 @@ public final class HandshakeCounts {
 
   private final Map<Port, AtomicLongArray> counts = new ConcurrentHashMap<>();
 
-  /** Begins a handshake. Close the result when the handshake or its connection ends. */
+  /** Begins a handshake. Close the result when it ends, unless the caller has sent nothing. */
   public Handshake begin(Port port) {
     return new Handshake(
         counts.computeIfAbsent(port, _ -> new AtomicLongArray(Result.values().length)));
