@@ -3,7 +3,6 @@ package dev.stator.expression;
 import dev.stator.expression.grammar.ExpressionLexer;
 import dev.stator.expression.grammar.ExpressionParser;
 import dev.stator.model.capacity.Limits;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.atn.ParserATNSimulator;
@@ -15,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Parses expressions into {@link Syntax}. Errors are reported in this order: length, then syntax or
  * redundant parentheses (whichever the parser meets first), then too many operators.
  *
- * <p>The generated parser caches its prediction decisions. The cache is reset periodically, so that
- * unusual inputs cannot exhaust the memory.
+ * <p>The generated parser caches its prediction decisions. Nested operands can add a state of a few
+ * kilobytes for each token, so the cache is discarded when it has too many states.
  */
 final class ExpressionReader {
-  private static final int CHARACTERS_UNTIL_FORGETTING = 500_000;
-
-  private final AtomicInteger characters = new AtomicInteger();
+  /** Expressions without deep nesting need about a hundred. */
+  static final int CACHED_STATES_MAX = 500;
 
   /** Created on first use, because loading the grammar would delay every start. */
   private volatile @Nullable Learned learned;
@@ -61,18 +59,28 @@ final class ExpressionReader {
     var errors = new SyntaxErrors(text, tokens);
     NestingLimit.checkParentheses(tokens.getTokens(), errors);
     var parser = new ExpressionParser(tokens);
-    parser.setInterpreter(learned(text).simulator(parser));
+    var cache = learned();
+    parser.setInterpreter(cache.simulator(parser));
     parser.removeErrorListeners();
     parser.addErrorListener(errors);
     parser.addParseListener(new RedundantParentheses());
     parser.addParseListener(new NestingLimit());
-    return start.parse(parser);
+    try {
+      return start.parse(parser);
+    } finally {
+      if (cache.states() > CACHED_STATES_MAX) {
+        learned = null;
+      }
+    }
   }
 
-  private Learned learned(String text) {
+  int cachedStates() {
+    return learned().states();
+  }
+
+  private Learned learned() {
     var current = learned;
-    if (current == null || characters.addAndGet(text.length()) > CHARACTERS_UNTIL_FORGETTING) {
-      characters.set(0);
+    if (current == null) {
       current = new Learned();
       learned = current;
     }
@@ -90,6 +98,15 @@ final class ExpressionReader {
       for (int i = 0; i < decisions.length; i++) {
         decisions[i] = new DFA(atn.getDecisionState(i), i);
       }
+    }
+
+    /** May miss the states that other threads are adding. Those threads then count them. */
+    int states() {
+      int states = 0;
+      for (var decision : decisions) {
+        states += decision.states.size();
+      }
+      return states;
     }
 
     ParserATNSimulator simulator(ExpressionParser parser) {

@@ -2,14 +2,17 @@ package dev.stator.expression;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.testing.Seeds;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -62,6 +65,22 @@ final class ExpressionsTest {
     condition("a=:v AND (".repeat(149) + "a=:v" + ")".repeat(149), one());
     condition("NOT (".repeat(299) + "a=:v" + ")".repeat(299), one());
     expressions.update("SET a=" + "if_not_exists(b,".repeat(200) + ":v" + ")".repeat(200), one());
+  }
+
+  @Test
+  void thePredictionCacheStaysSmallAlsoAfterErrors() {
+    var reader = new ExpressionReader();
+    reader.condition("(a.b[1] = :v OR NOT size(#c) BETWEEN :v AND :w) AND contains(a, :v)");
+    reader.update("SET a = if_not_exists(b, :v) + :v, c = list_append(c, :v) REMOVE d[0]");
+    assertTrue(reader.cachedStates() > 0);
+
+    var random = new Random(Seeds.get());
+    for (int i = 0; i < 10; i++) {
+      var opening = new StringBuilder();
+      random.ints(100, 0, 2).forEach(grouped -> opening.append(grouped == 0 ? "f(" : "(f("));
+      assertThrows(ExpressionException.class, () -> reader.condition(opening + "a ="));
+      assertTrue(reader.cachedStates() <= ExpressionReader.CACHED_STATES_MAX);
+    }
   }
 
   @Test

@@ -21,6 +21,8 @@ final class StoredDataRequests {
   /** An expression grows with the item, and reaches its limit of 4 KB with the largest one. */
   private static final int EXPRESSION_RATIO = 100;
 
+  private static final List<Integer> REUSING_BYTES = List.of(180, 3_900);
+
   private static final String KEY = Json.of("'p':{'S':'a'},'s':{'N':'1'}");
   private static final String TABLE = Json.of("'TableName':'Stored'");
   private static final String KEYED = TABLE + ",\"Key\":{" + KEY + "}";
@@ -150,7 +152,10 @@ final class StoredDataRequests {
     }
   }
 
-  /** One large name or value is used many times. */
+  /**
+   * One growing name or value is used many times. Each use is copied, up to the limits of a write
+   * and a read, so the number of uses stays the same.
+   */
   private void reusedPlaceholders() {
     Function<Size, String> value =
         size -> Json.of("'ExpressionAttributeValues':{':v':{'S':'%s'}}", size.letters());
@@ -182,7 +187,7 @@ final class StoredDataRequests {
                 operation.equals("Scan") ? TABLE : KEYED,
                 definition.apply(size),
                 member,
-                start + size.divide(EXPRESSION_RATIO).join(separator, term)));
+                start + new Size(size.choose(REUSING_BYTES), 0, 0).join(separator, term)));
   }
 
   private void legacyMembers() {

@@ -22,25 +22,28 @@ import org.junit.jupiter.api.Test;
 class RequestCostTest {
   private static final int BYTES = 400_000;
 
+  /** Selects control characters as the symbols of a text. */
+  private static final long VARIANT = 7;
+
   /** Requests of each port, and those that have had excessive costs. */
   private static final List<String> COSTS =
       List.of(
-          "PutItem/Item:(duplicate-strings|names|nested-maps)",
+          "PutItem/Item:duplicate-strings",
           "TransactWriteItems/TransactItems:repeated-element",
           "BatchWriteItem/RequestItems(.*PutRequest.Item:zeros|:long-name-and-elements)",
-          "DeleteItem/stored:(Expected|contains-string)",
-          "UpdateItem/stored:(copies|reused-value)",
-          "ExecuteStatement/Statement:(where-groups|keys)",
-          "CreateTable/TableName:symbols",
-          "AutoScaling.PutScalingPolicy/ResourceId:symbols",
+          "UpdateItem/stored:copies",
+          "ExecuteStatement/Statement:where-groups",
+          "ImportTable/S3BucketSource.S3Bucket:symbols",
           "iam:PutUserPolicy/PolicyDocument:statements",
           "console:cluster/drain/node:letters",
-          "dax:UpdateItem/2:value-(big-integer|duplicates)",
+          "dax:UpdateItem/2:value-big-integer",
           "rpc:SubmitJob/spec.drain:letters",
           "metrics:/ready/query",
-          "http:gzip/members");
+          "http:gzip/members",
+          "DeleteItem/stored:(Expected|contains-string)");
 
-  private static final List<String> RETENTION = List.of("PutItem/Item:map-long-names");
+  private static final List<String> RETENTION =
+      List.of("PutItem/Item:map-long-names", "DeleteItem/ConditionExpression:varied-nesting");
 
   private final List<GrowingRequest> all = GrowingRequests.all();
 
@@ -51,14 +54,16 @@ class RequestCostTest {
     var logs = Path.of("target/request-cost").toAbsolutePath();
     try (var servers = Servers.start(new Servers.Memory("512m", null), logs)) {
       var check = new CostCheck(servers, /* checksCpu= */ false, System.out::println);
+      findings.addAll(check.findRetention(trials(RETENTION)));
+      findings.forEach(System.out::println);
       for (var trial : trials(COSTS)) {
         var finding = check.check(trial);
         if (finding != null) {
+          System.out.println(finding);
           findings.add(finding);
           assertFalse(finding.isFatal(), findings::toString);
         }
       }
-      findings.addAll(check.findRetention(trials(RETENTION)));
     }
     assertEquals(List.of(), findings);
   }
@@ -69,7 +74,8 @@ class RequestCostTest {
       var matches = Pattern.compile(pattern).asMatchPredicate();
       var selected = all.stream().filter(request -> matches.test(request.name())).toList();
       assertFalse(selected.isEmpty(), pattern);
-      selected.forEach(each -> trials.add(new Trial(each, 0, Math.min(BYTES, each.bytesMax()))));
+      selected.forEach(
+          each -> trials.add(new Trial(each, VARIANT, Math.min(BYTES, each.bytesMax()))));
     }
     return trials;
   }

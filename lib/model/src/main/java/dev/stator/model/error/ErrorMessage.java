@@ -16,20 +16,38 @@ public final class ErrorMessage {
   public static final int VALUE_CHARS_MAX = 4_096;
 
   private static final int END_CHARS = 1_024;
+  private static final int ESCAPE_CHARS = 6;
   private static final String OMITTED = "...";
   private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
 
   private final StringBuilder text = new StringBuilder();
   private boolean full;
 
-  /** Returns a complete message. One that is too long loses its middle. */
+  /**
+   * Returns a complete message. One that is too long loses its middle. A control character counts
+   * with the length of its escape in JSON.
+   */
   public static String of(String message) {
-    if (message.length() <= CHARS_MAX) {
+    if (fitting(message, 0, 1, CHARS_MAX) == message.length()) {
       return message;
     }
-    int head = boundary(message, CHARS_MAX - END_CHARS - OMITTED.length() - 1);
-    int tail = boundary(message, message.length() - END_CHARS);
-    return message.substring(0, head) + OMITTED + message.substring(tail);
+    int headChars = fitting(message, 0, 1, CHARS_MAX - END_CHARS - OMITTED.length() - 1);
+    int tailChars = fitting(message, message.length() - 1, -1, END_CHARS);
+    return message.substring(0, boundary(message, headChars))
+        + OMITTED
+        + message.substring(boundary(message, message.length() - tailChars));
+  }
+
+  /** Returns how many characters, from a position in a direction, fit in a length. */
+  private static int fitting(String text, int from, int direction, int length) {
+    int count = 0;
+    for (int free = length; count < text.length(); count++) {
+      free -= text.charAt(from + direction * count) < ' ' ? ESCAPE_CHARS : 1;
+      if (free < 0) {
+        break;
+      }
+    }
+    return count;
   }
 
   /** Returns a caller's text for use in a message. One that is too long loses its end. */

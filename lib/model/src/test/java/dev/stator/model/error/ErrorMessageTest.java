@@ -28,6 +28,14 @@ class ErrorMessageTest {
   }
 
   @Test
+  void controlCharactersCountWithTheirEscapes() {
+    var text = ErrorMessage.of("Value " + "\0".repeat(4_000) + " is wrong");
+    assertTrue(text.matches("Value \0+\\.\\.\\.\0+ is wrong"));
+    assertTrue(text.replace("\0", "escape").length() <= ErrorMessage.CHARS_MAX);
+    assertEquals(text, ErrorMessage.of(text));
+  }
+
+  @Test
   void aLongValueKeepsItsStart() {
     assertEquals(LONGEST_VALUE + "...", ErrorMessage.quote(LONGEST_VALUE + "v"));
     var euros = "€".repeat(ErrorMessage.VALUE_CHARS_MAX);
