@@ -33,7 +33,7 @@ record CostOptions(
       A round sends every request in a random order. Sizes end at 400 KB in round 1, and at a random
       size of up to 15 MB in later rounds.
 
-        --minutes N   stop after N minutes (default: 10)
+        --minutes N   start no new request after N minutes (default: 10)
         --seed S      seed of the order, the variants and the sizes (default: random, printed)
         --only REGEX  send only the requests whose name contains a match
         --round N     start with round N (default: 1)

@@ -118,6 +118,7 @@ public final class CostRun {
       if (batch.size() == TRIALS_PER_HEAP_CHECK || pending.isEmpty() || isOver()) {
         try {
           if (target.heap().growthSince(heap) > CostCheck.RETAINED_BYTES_MAX && !batch.isEmpty()) {
+            print("The heap has grown; repeating the last %d requests", batch.size());
             check.findRetention(batch).forEach(this::record);
           }
           heap = target.heap();

@@ -25,6 +25,7 @@ final class Servers implements Target {
   private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final int INTERRUPTED_EXIT_CODE = 130;
   private static final long IDLE_BYTES_PER_POLL_MAX = 1 << 20;
 
   /**
@@ -39,7 +40,7 @@ final class Servers implements Target {
   private final List<ServerJvm> jvms = new CopyOnWriteArrayList<>();
   private final List<Client> clients = new ArrayList<>();
 
-  private final Thread shutdownHook = new Thread(this::discard);
+  private final Thread shutdownHook = new Thread(this::discardAndHalt);
 
   private Servers() throws IOException {}
 
@@ -177,8 +178,11 @@ final class Servers implements Target {
 
   @Override
   public boolean hasExited() throws InterruptedException {
-    return Poll.of(IDLE_TIMEOUT, POLL_INTERVAL)
-        .until(() -> !jvms.stream().allMatch(ServerJvm::isAlive));
+    return Poll.of(IDLE_TIMEOUT, POLL_INTERVAL).until(this::isAnyDead);
+  }
+
+  private synchronized boolean isAnyDead() {
+    return !jvms.stream().allMatch(ServerJvm::isAlive);
   }
 
   @Override
@@ -186,6 +190,12 @@ final class Servers implements Target {
     clients.forEach(Client::close);
     discard();
     Runtime.getRuntime().removeShutdownHook(shutdownHook);
+  }
+
+  /** Holds the monitor to the end, so that an interrupted run reports no exit of a server. */
+  private synchronized void discardAndHalt() {
+    discard();
+    Runtime.getRuntime().halt(INTERRUPTED_EXIT_CODE);
   }
 
   private synchronized void discard() {

@@ -21,7 +21,7 @@ final class StoredDataRequests {
   /** An expression grows with the item, and reaches its limit of 4 KB with the largest one. */
   private static final int EXPRESSION_RATIO = 100;
 
-  private static final List<Integer> REUSING_BYTES = List.of(180, 3_900);
+  private static final List<Integer> REUSING_BYTES = List.of(180, 2_600);
 
   private static final String KEY = Json.of("'p':{'S':'a'},'s':{'N':'1'}");
   private static final String TABLE = Json.of("'TableName':'Stored'");
