@@ -98,8 +98,8 @@ class GoodputRecoveryTest {
           RECOVERY_MAX,
           () -> {
             String progress = clients.progress();
-System.out.println(progress);
-return progress.startsWith(CLIENTS + " clients served");
+            System.out.println(progress);
+            return progress.startsWith(CLIENTS + " clients served");
           });
     }
   }

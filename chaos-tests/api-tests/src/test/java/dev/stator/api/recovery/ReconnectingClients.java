@@ -18,7 +18,8 @@ import java.util.List;
  * succeeds. They run in Node.js, because Java's handshakes would take most of the servers' CPU.
  */
 final class ReconnectingClients implements AutoCloseable {
-  private static final String SCRIPT = "chaos-tests/api-tests/src/test/resources/recovery/reconnect.js";
+  private static final String SCRIPT =
+      "chaos-tests/api-tests/src/test/resources/recovery/reconnect.js";
   private static final String REGION = "us-east-1";
 
   private final TestProcess process;

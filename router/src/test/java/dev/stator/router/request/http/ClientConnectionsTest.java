@@ -1,15 +1,15 @@
 package dev.stator.router.request.http;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.http.ClientConnection.Phase;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
