@@ -162,7 +162,7 @@ final class Appender extends LogAppenderBase {
    */
   private void startLearnerTimeout() {
     if (getLeaderState().isFollowerBootstrapping(getFollower())
-        && stateMachine.log().electionTimer().leaderExtraNanos() > 0) {
+        && stateMachine.log().electionTimer().isExtended()) {
       getFollower().updateLastRpcResponseTime();
       triggerHeartbeat();
     }

@@ -197,7 +197,7 @@ final class PeerCalls implements RaftServerRpc {
     var own = RatisStateMachine.of(division);
     own.storage().votes().requireAllowed(request); // a candidate counts its own vote
     if (request.getPreVote()) {
-      own.log().electionTimer().beforePreVote();
+      own.log().beforePreVote();
     }
     long extraNanos = own.log().electionTimer().candidateExtraNanos();
     var address = address(request.getServerRequest().getReplyId());

@@ -1,5 +1,7 @@
 package dev.stator.replication.ratis;
 
+import org.apache.ratis.server.impl.DivisionTimeouts;
+import org.apache.ratis.server.impl.FollowerTimerHold;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.SharedProcess;
 import dev.stator.replication.memory.LogMemory;
@@ -59,6 +61,7 @@ final class RatisLog implements EntryLog {
   private final Duration electionTimeout;
   private final Candidacy candidacy;
   private final ElectionTimer electionTimer;
+  private final FollowerTimerHold timerHold = new FollowerTimerHold();
   private volatile RaftServer.@Nullable Division division;
   private volatile long resignedTerm = -1;
 
@@ -82,7 +85,7 @@ final class RatisLog implements EntryLog {
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
     this.candidacy = new Candidacy(electionTimeout);
     this.electionTimer =
-        new ElectionTimer(this::division, candidacy, group.getUuid(), backoff, shared);
+        new ElectionTimer(candidacy, group.getUuid(), backoff, shared);
     this.group = group;
     this.terms = new VoterTerms(server, group.getUuid(), () -> Objects.requireNonNull(division));
     this.calls = calls;
@@ -112,6 +115,25 @@ final class RatisLog implements EntryLog {
 
   ElectionTimer electionTimer() {
     return electionTimer;
+  }
+
+  /** Holds or releases a follower's timer. Call several times a second. Does not block. */
+  void updateElectionTimer() {
+    try {
+      timerHold.update(division(), silence -> electionTimer.mustWait(term(), silence));
+    } catch (IOException closed) {
+      // A closed replica has no timer.
+    }
+  }
+
+  /** Fails if this process has the group's leader, because a new timer can fire before it is held. */
+  void beforePreVote() throws IOException {
+    if (electionTimer.hasLocalLeader(term())) {
+      throw new IOException("the leader of " + group + " runs in this process");
+    }
+    if (electionTimer.isExtended()) {
+      DivisionTimeouts.endFirstElection(division());
+    }
   }
 
   Candidacy candidacy() {

@@ -440,7 +440,7 @@ public final class RatisProcess implements AutoCloseable {
     boolean countsStalls = config.sharedProcess() == null;
     for (var each : stateMachines.values()) {
       if (each.runs()) {
-        each.log().electionTimer().tick();
+        each.log().updateElectionTimer();
         if (countsStalls) {
           each.resignation().tick();
         }

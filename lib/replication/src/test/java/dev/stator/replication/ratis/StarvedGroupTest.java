@@ -63,7 +63,7 @@ class StarvedGroupTest {
       String leader = assertKeepsSilentLeader(cluster, hooks);
 
       var follower = group(cluster, leader.equals("n1") ? "n2" : "n1");
-      assertThrows(IOException.class, follower.log().electionTimer()::beforePreVote);
+      assertThrows(IOException.class, follower.log()::beforePreVote);
       assertEquals(List.of(), cluster.server(leader).timings().peers(6), "nothing is compared");
 
       group(cluster, leader).stop(new IOException("the disk has failed"));
@@ -119,7 +119,7 @@ class StarvedGroupTest {
   private static int heldTimers(LoopbackCluster cluster) throws IOException {
     int held = 0;
     for (String id : NODES) {
-      group(cluster, id).log().electionTimer().tick();
+      group(cluster, id).log().updateElectionTimer();
       if (cluster.log(id).status().leader() != null
           && DivisionState.isElectionTimerHeld(division(cluster, id))) {
         held++;

@@ -1,13 +1,8 @@
 package dev.stator.replication.ratis.election;
 
 import dev.stator.replication.SharedProcess;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.DivisionTimeouts;
-import org.apache.ratis.server.impl.FollowerTimerHold;
-import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +18,17 @@ public final class ElectionTimer {
   /** Bounds the waits of a leader or candidate in a shared process, in case a peer is stuck. */
   private static final Duration SHARED_PROCESS_WAIT = Duration.ofMinutes(10);
 
-  private final CheckedSupplier<RaftServer.Division, IOException> division;
   private final Candidacy candidacy;
   private final UUID group;
   private final ElectionBackoff backoff;
   private final @Nullable SharedProcess shared;
-  private final FollowerTimerHold hold = new FollowerTimerHold();
 
   public ElectionTimer(
-      CheckedSupplier<RaftServer.Division, IOException> division,
+      
       Candidacy candidacy,
       UUID group,
       ElectionBackoff backoff,
       @Nullable SharedProcess shared) {
-    this.division = division;
     this.candidacy = candidacy;
     this.group = group;
     this.backoff = backoff;
@@ -47,30 +39,21 @@ public final class ElectionTimer {
     return backoff;
   }
 
-  /** Holds or releases a follower's timer. Call several times a second. Does not block. */
-  public void tick() {
-    try {
-      var own = division.get();
-      hold.update(own, silence -> mustWait(own.getInfo().getCurrentTerm(), silence));
-    } catch (IOException closed) {
-      // A closed replica has no timer.
-    }
-  }
-
-  private boolean mustWait(long term, Duration silence) {
+  /** Whether a follower that has heard nothing for this long must not campaign yet. */
+  public boolean mustWait(long term, Duration silence) {
     return shared != null
-        ? shared.hasLeader(group, term) || shared.hasCandidate(group)
+        ? hasLocalLeader(term) || shared.hasCandidate(group)
         : backoff.extra().isPositive() && silence.compareTo(backoff.timeout()) < 0;
   }
 
-  /** Fails if this process has the group's leader, because a timer can fire before a tick. */
-  public void beforePreVote() throws IOException {
-    if (shared != null && shared.hasLeader(group, division.get().getInfo().getCurrentTerm())) {
-      throw new IOException("the leader of group " + group + " runs in this process");
-    }
-    if (extraNanos() > 0) {
-      DivisionTimeouts.endFirstElection(division.get());
-    }
+  /** Whether the group's leader runs in this process, so that no pre-vote may be sent. */
+  public boolean hasLocalLeader(long term) {
+    return shared != null && shared.hasLeader(group, term);
+  }
+
+  /** Whether candidates and leaders wait longer than configured. */
+  public boolean isExtended() {
+    return extraNanos() > 0;
   }
 
   /** Returns how long a candidate waits for votes, in addition to the configured timeout. */

@@ -1,7 +1,6 @@
 /**
  * Decides who votes and campaigns during a membership change, when a stalled leader resigns and how
- * long each role waits before an election, and logs elections. Only {@code ElectionTimer} uses a
- * running Raft server.
+ * long each role waits before an election, and logs elections. Uses no running Raft server.
  */
 @NullMarked
 package dev.stator.replication.ratis.election;
