@@ -87,7 +87,7 @@ public record Options(
                                    3 AZs, by default 3 control-plane members, and --secure for a mistake with keys
         --load full|low|minimal    low: about 70 calls a second; minimal: about 20, only of the register, set and
                                    bank workloads, or also of the counters through --proxy. It needs only one router,
-                                   except for --proxy and a router's mistakes (default: full)
+                                   except for --proxy, hidden-pause and a router's mistakes (default: full)
         --election-timeout-ms N    Raft election timeout (default: 2000)
         --reshape LIST             partition jobs to run: %s (default: all)
         --balancer                 run an aggressive balancer and lose a node for good; the defaults become
@@ -339,6 +339,9 @@ public record Options(
     if (restores && faults.contains(FaultKind.CLOCK_JUMP)) {
       throw new IllegalArgumentException(
           "--restores checks times, so it excludes the fault clock-jump");
+    }
+    if (cache && faults.contains(FaultKind.HIDDEN_PAUSE)) {
+      throw new IllegalArgumentException("--cache checks times, so it excludes the fault hidden-pause");
     }
     if (load != Load.FULL && (cache || plantedBug != null)) {
       throw new IllegalArgumentException("--cache and --planted-bug need --load full");

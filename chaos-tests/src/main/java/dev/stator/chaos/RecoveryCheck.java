@@ -46,6 +46,7 @@ final class RecoveryCheck implements ClusterProbe {
   private final ClusterUnderTest cluster;
   private final Driver driver;
   private final RunLog runLog;
+  private final HiddenPauseCheck hiddenPauses;
   private final IntPredicate write;
   private final BiConsumer<Fault, Instant> ended;
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -63,11 +64,13 @@ final class RecoveryCheck implements ClusterProbe {
       ClusterUnderTest cluster,
       Driver driver,
       RunLog runLog,
+      HiddenPauseCheck hiddenPauses,
       IntPredicate write,
       BiConsumer<Fault, Instant> ended) {
     this.cluster = cluster;
     this.driver = driver;
     this.runLog = runLog;
+    this.hiddenPauses = hiddenPauses;
     this.write = write;
     this.ended = ended;
   }
@@ -230,6 +233,11 @@ final class RecoveryCheck implements ClusterProbe {
   @Override
   public void attemptWrites() {
     var _ = writesSucceed();
+  }
+
+  @Override
+  public void readAcross(String router, Step pause, Step resume) throws IOException, InterruptedException {
+    hiddenPauses.run(router, pause, resume);
   }
 
   private boolean writesSucceed() {

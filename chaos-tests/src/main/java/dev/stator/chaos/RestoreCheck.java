@@ -147,6 +147,9 @@ final class RestoreCheck implements AutoCloseable {
               start.toEpochMilli(),
               Instant.now().plus(SKEW_END_DELAY).toEpochMilli(),
               clock.offset().toMillis()));
+    } else if (fault instanceof Fault.HiddenPause) {
+      long endMillis = System.currentTimeMillis();
+      skews.add(new ClockSkews.Skew(start.toEpochMilli(), endMillis, start.toEpochMilli() - endMillis));
     }
   }
 

@@ -56,6 +56,7 @@ final class Scenario implements AutoCloseable {
   private final RunLog runLog;
   private final Reshaper reshaper;
   private final KeyRotation keys;
+  private final HiddenPauseCheck hiddenPauses;
   private final @Nullable RestoreCheck restores;
   private final @Nullable CacheCheck cache;
   private final @Nullable VectorCheck vectors;
@@ -88,6 +89,7 @@ final class Scenario implements AutoCloseable {
             .filter(part -> runs(options, part.workload()))
             .toList();
     this.keys = new KeyRotation(cluster, options.seed());
+    this.hiddenPauses = new HiddenPauseCheck(cluster);
     this.restores = options.restores() ? new RestoreCheck(cluster, options, runLog) : null;
     boolean splits = options.reshapings().contains(Reshaping.SPLIT);
     this.cache =
@@ -160,6 +162,7 @@ final class Scenario implements AutoCloseable {
               cluster,
               driver,
               runLog,
+              hiddenPauses,
               client -> set.add(client % 2 == 0 ? first : second, client),
               this::faultEnded);
       if (!options.mistakes().isEmpty()) {
@@ -283,6 +286,9 @@ final class Scenario implements AutoCloseable {
     }
     if (handshakes != null) {
       verdicts.put(HandshakeCheck.CHECKER, judge(handshakes));
+    }
+    if (options.faults().contains(FaultKind.HIDDEN_PAUSE)) {
+      verdicts.put(HiddenPauseCheck.CHECKER, hiddenPauses.judge());
     }
     if (mistakes != null) {
       verdicts.put(MistakeRunner.CHECKER, mistakes.judge());

@@ -4,6 +4,7 @@ import static dev.stator.chaos.ChaosCommand.LIGHT;
 import static dev.stator.chaos.ChaosCommand.attempt;
 import static dev.stator.chaos.ChaosCommand.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Await;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChaosRunTest {
   /** A shorter run also injects every fault, and continues until each checker has enough work. */
   private static final int FEATURE_SECONDS = Tier.isScenarioRun() ? 60 : 300;
+
+  private static final String HIDDEN_PAUSE = " --faults hidden-pause --storage-nodes 3 --reshape none --load minimal";
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -57,6 +60,22 @@ class ChaosRunTest {
         0,
         "--faults power-cut,torn-write,file-damage,io-error,slow-disk,clock-jump --overlap 2 "
             + "--storage-nodes 3 --reshape none --load minimal");
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(strings = {"--servers", "--control-planes 1"})
+  void consistentReadsAreCurrentAfterAHiddenPause(String layout) {
+    var result = run(0, layout + HIDDEN_PAUSE);
+    assertFalse(result.output().contains("=0 reads after"), result.output());
+  }
+
+  @Soak
+  @Test
+  void aHiddenPauseMakesLeaseReadsStale() {
+    var result = attempt(30, "--servers --reads lease" + HIDDEN_PAUSE);
+    assertEquals(ChaosRun.VIOLATED, result.exitCode(), result.output());
+    assertTrue(result.output().contains("after a hidden pause returned overwritten"), result.output());
   }
 
   @Soak

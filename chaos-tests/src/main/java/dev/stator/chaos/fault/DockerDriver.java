@@ -341,6 +341,16 @@ public final class DockerDriver implements Driver {
   }
 
   @Override
+  public void resumeWithClocksBehind(String member) {
+    throw new UnsupportedOperationException(unable(FaultKind.HIDDEN_PAUSE));
+  }
+
+  @Override
+  public void correctWallClock(String member) {
+    throw new UnsupportedOperationException(unable(FaultKind.HIDDEN_PAUSE));
+  }
+
+  @Override
   public void setIo(String member, IoMode mode, int amount) {
     throw new UnsupportedOperationException(unable(FaultKind.IO_ERROR));
   }
@@ -374,7 +384,7 @@ public final class DockerDriver implements Driver {
       case SLOW_LINK -> needs("tc");
       case SKEW -> skewable ? "" : needs(FAKETIME);
       case FULL_DISK -> "a container's disk has no size of its own";
-      case POWER_CUT, TORN_WRITE, FILE_DAMAGE, IO_ERROR, SLOW_DISK, CLOCK_JUMP ->
+      case POWER_CUT, TORN_WRITE, FILE_DAMAGE, IO_ERROR, SLOW_DISK, CLOCK_JUMP, HIDDEN_PAUSE ->
           "it needs --driver netns";
     };
   }

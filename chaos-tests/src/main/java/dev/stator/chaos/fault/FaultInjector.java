@@ -27,6 +27,12 @@ public interface FaultInjector {
 
   void resume(String member) throws IOException;
 
+  /** Like {@link #resume}, but the member's clocks continue from where they were at its pause. */
+  void resumeWithClocksBehind(String member) throws IOException;
+
+  /** Steps the wall clock over the pauses that it has missed, as NTP would. */
+  void correctWallClock(String member);
+
   /** Blocks all traffic to and from {@code member}. */
   void isolate(String member) throws IOException;
 

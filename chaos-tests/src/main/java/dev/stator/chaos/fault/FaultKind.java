@@ -22,7 +22,9 @@ public enum FaultKind {
   SLOW_DISK,
   CLOCK_JUMP,
   /** A router pauses for longer than retries are deduplicated. */
-  LONG_PAUSE;
+  LONG_PAUSE,
+  /** A router and a storage node pause, and none of their clocks shows it. */
+  HIDDEN_PAUSE;
 
   /** Returns the default faults. They can follow each other before the cluster has recovered. */
   public static Set<FaultKind> basic() {

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One member of a {@link NetnsDriver}: its process, disk and wall clock. */
+/** One member of a {@link NetnsDriver}: its process, disk and clocks. */
 final class Machine {
   /** With a larger offset, a secure process can find its certificate invalid and exit. */
   private static final Duration TLS_OFFSET_MAX = Duration.ofMinutes(1);
@@ -24,6 +24,7 @@ final class Machine {
   final MemberSpec spec;
   final Disk disk;
   final IoControl io;
+  final StoppableClocks clocks;
   final SupervisedProcess process;
 
   private final Path clock;
@@ -33,6 +34,7 @@ final class Machine {
 
   private volatile boolean damagedSinceLastStart;
   private volatile boolean clockBreaksTls;
+  private long pausedNanos;
 
   Machine(MemberSpec spec, Disk disk, ProcessBuilder builder, Consumer<String> runLog)
       throws IOException {
@@ -40,7 +42,9 @@ final class Machine {
     this.disk = disk;
     io = new IoControl(NamespaceSandbox.SCRATCH.resolve(spec.name() + ".io"), disk.root());
     clock = NamespaceSandbox.SCRATCH.resolve(spec.name() + ".faketime");
+    clocks = new StoppableClocks(NamespaceSandbox.SCRATCH.resolve(spec.name() + ".pauses"));
     builder.environment().putAll(io.environment());
+    builder.environment().putAll(clocks.environment());
     builder.environment().putAll(MovableClock.environment(clock.toString()));
     process = new SupervisedProcess(spec.name(), builder, this::watchFaults, runLog);
     skew(Duration.ZERO);
@@ -61,6 +65,19 @@ final class Machine {
     }
     var next = Files.writeString(Path.of(clock + ".next"), MovableClock.offset(offset) + "\n");
     Files.move(next, clock, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  void pause() throws IOException {
+    process.pause();
+    pausedNanos = System.nanoTime();
+  }
+
+  void resumeWithClocksBehind() throws IOException {
+    // After an I/O error, the supervisor may have started another process during the pause.
+    if (process.isPaused()) {
+      clocks.hide(System.nanoTime() - pausedNanos);
+    }
+    process.resume();
   }
 
   void fillDisk() {

@@ -46,6 +46,7 @@ public final class NetnsDriver implements Driver {
   private final Consumer<String> runLog;
   private final Map<FaultKind, String> unable = new EnumMap<>(FaultKind.class);
   private final @Nullable Path ioLibrary;
+  private final @Nullable Path pauseLibrary;
   private final SwitchNetwork network;
   private final Map<String, Machine> machines = new LinkedHashMap<>();
 
@@ -70,6 +71,7 @@ public final class NetnsDriver implements Driver {
                 FaultKind.POWER_CUT, FaultKind.TORN_WRITE, FaultKind.IO_ERROR, FaultKind.SLOW_DISK)
             ? IoControl.compile(NamespaceSandbox.SCRATCH)
             : null;
+    pauseLibrary = injectsAny(FaultKind.HIDDEN_PAUSE) ? StoppableClocks.compile(NamespaceSandbox.SCRATCH) : null;
     Files.createDirectories(logs());
     network = new SwitchNetwork();
   }
@@ -84,7 +86,7 @@ public final class NetnsDriver implements Driver {
           IoControl.unable().isEmpty()
               ? Ext4Disk.unable(NamespaceSandbox.SCRATCH)
               : IoControl.unable();
-      case IO_ERROR, SLOW_DISK -> IoControl.unable();
+      case IO_ERROR, SLOW_DISK, HIDDEN_PAUSE -> IoControl.unable();
       case KILL,
           KILL_ALL,
           PAUSE,
@@ -122,6 +124,9 @@ public final class NetnsDriver implements Driver {
     var libraries = new ArrayList<String>();
     if (ioLibrary != null) {
       libraries.add(ioLibrary.toString());
+    }
+    if (pauseLibrary != null) {
+      libraries.add(pauseLibrary.toString());
     }
     if (injectsAny(FaultKind.CLOCK_JUMP) || (injectsAny(FaultKind.SKEW) && member.storesItems())) {
       libraries.add(FAKETIME.toString());
@@ -217,12 +222,22 @@ public final class NetnsDriver implements Driver {
 
   @Override
   public void pause(String member) throws IOException {
-    machine(member).process.signal("STOP");
+    machine(member).pause();
   }
 
   @Override
   public void resume(String member) throws IOException {
-    machine(member).process.signal("CONT");
+    machine(member).process.resume();
+  }
+
+  @Override
+  public void resumeWithClocksBehind(String member) throws IOException {
+    machine(member).resumeWithClocksBehind();
+  }
+
+  @Override
+  public void correctWallClock(String member) {
+    machine(member).clocks.correctWallClock();
   }
 
   @Override

@@ -33,6 +33,7 @@ final class SupervisedProcess {
   private final Consumer<String> runLog;
   private final List<String> unexplainedExits = new ArrayList<>();
   private @Nullable Process process;
+  private boolean paused;
   private BooleanSupplier affected = () -> false;
 
   /**
@@ -54,6 +55,7 @@ final class SupervisedProcess {
     affected = faultWatch.get();
     var started = builder.start();
     process = started;
+    paused = false;
     Thread.startVirtualThread(() -> supervise(started));
   }
 
@@ -115,8 +117,22 @@ final class SupervisedProcess {
     }
   }
 
+  synchronized void pause() throws IOException {
+    signal("STOP");
+    paused = process != null && process.isAlive();
+  }
+
+  synchronized void resume() throws IOException {
+    signal("CONT");
+    paused = false;
+  }
+
+  synchronized boolean isPaused() {
+    return paused;
+  }
+
   /** Sends a signal, unless the process has exited. */
-  synchronized void signal(String signal) throws IOException {
+  private void signal(String signal) throws IOException {
     if (process != null && process.isAlive()) {
       var _ = Shell.attempt(List.of("kill", "-" + signal, Long.toString(process.pid())), "");
     }

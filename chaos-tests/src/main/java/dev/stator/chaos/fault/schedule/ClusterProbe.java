@@ -1,10 +1,16 @@
 package dev.stator.chaos.fault.schedule;
 
+import java.io.IOException;
 import dev.stator.chaos.fault.Topology;
 import java.time.Instant;
 
 /** Lets a schedule wait for the cluster, and report to the run. */
 public interface ClusterProbe {
+  /** A part of a fault. */
+  interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
   /** Waits until these members have rejoined their groups, and new writes are acknowledged. */
   void awaitRecovered(Topology topology);
 
@@ -24,6 +30,12 @@ public interface ClusterProbe {
 
   /** Attempts some writes, which the checkers see. Faults may make them fail. */
   void attemptWrites();
+
+  /**
+   * Writes items through a router, runs {@code pause}, and overwrites them through another router.
+   * It then sends consistent reads to the first router, runs {@code resume}, and checks the results.
+   */
+  void readAcross(String router, Step pause, Step resume) throws IOException, InterruptedException;
 
   void log(String event);
 

@@ -14,7 +14,7 @@ import java.util.Set;
 public sealed interface Fault {
   FaultKind kind();
 
-  void inject(FaultInjector injector, ClusterProbe cluster) throws IOException;
+  void inject(FaultInjector injector, ClusterProbe cluster) throws IOException, InterruptedException;
 
   void undo(FaultInjector injector) throws IOException;
 
@@ -39,6 +39,52 @@ public sealed interface Fault {
     @Override
     public void undo(FaultInjector injector) throws IOException {
       injector.resume(member);
+    }
+  }
+
+  /**
+   * Pauses a router and a storage node, which can be one server, as a hypervisor does. The pause is
+   * over when {@link #inject} returns, but their wall clocks stay behind until {@link #undo}.
+   *
+   * @param others are cut off from the two until shortly after the pause, as by TCP's backoff
+   * @param atLeast the pause also lasts until the others have overwritten some items
+   */
+  record HiddenPause(String router, String node, List<String> others, Duration atLeast) implements Fault {
+    private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
+
+    @Override
+    public FaultKind kind() {
+      return FaultKind.HIDDEN_PAUSE;
+    }
+
+    private List<String> members() {
+      return router.equals(node) ? List.of(node) : List.of(node, router);
+    }
+
+    @Override
+    public void inject(FaultInjector injector, ClusterProbe cluster) throws IOException, InterruptedException {
+      cluster.readAcross(router, () -> pause(injector), () -> resume(injector));
+    }
+
+    private void pause(FaultInjector injector) throws IOException, InterruptedException {
+      for (var member : members()) {
+        injector.pause(member);
+      }
+      injector.partition(Set.copyOf(members()), Set.copyOf(others));
+      Thread.sleep(atLeast);
+    }
+
+    private void resume(FaultInjector injector) throws IOException, InterruptedException {
+      for (var member : members().reversed()) {
+        injector.resumeWithClocksBehind(member);
+      }
+      Thread.sleep(RECONNECT_DELAY);
+      injector.heal();
+    }
+
+    @Override
+    public void undo(FaultInjector injector) {
+      members().forEach(injector::correctWallClock);
     }
   }
 

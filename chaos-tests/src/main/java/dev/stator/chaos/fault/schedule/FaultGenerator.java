@@ -52,6 +52,7 @@ final class FaultGenerator {
       case KILL_ALL -> new Fault.Kill(kind, turn % 2 == 0 ? topology.names() : nodes);
       case PAUSE -> new Fault.Pause(kind, anyProcess());
       case LONG_PAUSE -> new Fault.Pause(kind, inTurn(topology.routerNames(), turn));
+      case HIDDEN_PAUSE -> hiddenPause(turn);
       case ISOLATE -> new Fault.Isolate(anyProcess());
       case PARTITION -> partition();
       case ONE_WAY -> oneWay();
@@ -99,6 +100,14 @@ final class FaultGenerator {
       case 4 -> inTurn(roles, turn / 5);
       default -> List.of(pick(roles.get(turn % 5 - 1)));
     };
+  }
+
+  /** Every third pause is longer than retries are deduplicated. */
+  private Fault hiddenPause(int turn) {
+    String router = inTurn(topology.routerNames(), turn);
+    String node = topology.combined() ? router : inTurn(nodes, turn);
+    return new Fault.HiddenPause(router, node, without(topology.names(), List.of(router, node)),
+        turn % 3 == 2 ? FaultSchedule.LONG_PAUSE : Duration.ZERO);
   }
 
   private Fault partition() {

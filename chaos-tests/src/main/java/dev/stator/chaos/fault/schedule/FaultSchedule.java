@@ -23,7 +23,7 @@ import java.util.Set;
 public record FaultSchedule(
     List<FaultRound> rounds, int required, Duration duration, int lossIndex) {
   private static final Duration LASTING_MIN = Duration.ofSeconds(3);
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(45);
+  static final Duration LONG_PAUSE = Duration.ofSeconds(45);
   private static final int LASTING_SPREAD_MILLIS = 3000;
   private static final Duration CALM_MIN = Duration.ofMillis(500);
   private static final int CALM_SPREAD_MILLIS = 2000;
@@ -120,7 +120,8 @@ public record FaultSchedule(
       case IO_ERROR, SLOW_DISK -> Resource.DISK_CALLS;
       case FULL_DISK -> Resource.DISK_SPACE;
       case PAUSE, LONG_PAUSE -> Resource.SCHEDULING;
-      case KILL, KILL_ALL, POWER_CUT, TORN_WRITE, FILE_DAMAGE -> Resource.PROCESS;
+      // No other fault may start or resume a process during a hidden pause.
+      case KILL, KILL_ALL, POWER_CUT, TORN_WRITE, FILE_DAMAGE, HIDDEN_PAUSE -> Resource.PROCESS;
     };
   }
 

@@ -99,6 +99,16 @@ class FaultScheduleTest {
         String.join(", ", calls));
   }
 
+  @Test
+  void aHiddenPauseEndsWithTheClocksBehindAndOnlyTheWallClocksAreCorrected() throws Exception {
+    var pause = new Fault.HiddenPause("r1", "n1", List.of("n2"), Duration.ZERO);
+    run(new FaultSchedule(List.of(round(pause)), 1, Duration.ZERO, -1));
+    assertEquals(
+        "awaitRecovered, readAcross r1, pause n1, pause r1, partition, resumeWithClocksBehind r1, "
+            + "resumeWithClocksBehind n1, heal, correctWallClock n1, correctWallClock r1, awaitRecovered",
+        String.join(", ", calls));
+  }
+
   private static FaultRound round(Fault... faults) {
     return new FaultRound(List.of(faults), Duration.ZERO, Duration.ZERO);
   }
@@ -115,6 +125,10 @@ class FaultScheduleTest {
                         + (arguments != null && arguments[0] instanceof String member
                             ? " " + member
                             : ""));
+              }
+              if (method.getName().equals("readAcross")) {
+                ((ClusterProbe.Step) arguments[1]).run();
+                ((ClusterProbe.Step) arguments[2]).run();
               }
               return null;
             });
