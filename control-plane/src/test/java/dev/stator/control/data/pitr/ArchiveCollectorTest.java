@@ -1,5 +1,9 @@
 package dev.stator.control.data.pitr;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import dev.stator.control.data.pitr.chain.Locator;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -240,6 +244,21 @@ class ArchiveCollectorTest {
     pitr.assertRestores(table, millis);
     pitr.advance(DAY);
     assertOnlyTheHeadIndexRemains();
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotEndAnArchiveThatItsMapLacks() throws Exception {
+    var table = pitr.archivedTable("orders", 1);
+    pitr.writeAndRound(table);
+    var archive = pitr.archives(table).getFirst();
+    cluster.set(PitrProperties.key(archive), null);
+    cluster.set(PitrSettings.key(table), null);
+    cluster.proposalFails = () -> true;
+    pitr.failOver();
+
+    assertThrows(IOException.class, pitr.leader.collector()::step);
+    assertNull(Locator.find(store, ArchiveLayout.of(archive).locator()).last());
+    assertEquals(1, cluster.consumers.size());
   }
 
   private void assertOnlyTheHeadIndexRemains() {
