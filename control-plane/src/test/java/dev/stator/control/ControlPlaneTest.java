@@ -1,5 +1,10 @@
 package dev.stator.control;
 
+import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
+import dev.stator.proto.wire.JobsRequest;
+import dev.stator.proto.wire.ControlPlaneServiceGrpc;
+import dev.stator.runtime.grpc.GrpcChannels;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -226,6 +231,19 @@ class ControlPlaneTest {
         var seen = List.copyOf(versions);
         assertEquals(List.copyOf(new TreeSet<>(seen)), seen, "versions only rise");
       }
+      assertALeaderWithoutAMajorityAnswersNoRead(control);
+    }
+  }
+
+  /** It cannot tell stopped followers from those that have elected a successor. */
+  private static void assertALeaderWithoutAMajorityAnswersNoRead(TestControlPlane control) {
+    String leader = control.awaitLeader();
+    var address = control.members.stream().filter(member -> member.id().equals(leader)).findFirst().orElseThrow().serviceAddress();
+    try (var channels = new GrpcChannels()) {
+      var stub = ControlPlaneServiceGrpc.newBlockingStub(channels.to(address));
+      control.members.stream().map(Peer::id).filter(id -> !id.equals(leader)).forEach(control::stop);
+      var refusal = assertThrows(StatusRuntimeException.class, () -> stub.jobs(JobsRequest.getDefaultInstance()));
+      assertEquals(Status.Code.UNAVAILABLE, refusal.getStatus().getCode());
     }
   }
 

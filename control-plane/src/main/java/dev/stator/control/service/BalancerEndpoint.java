@@ -21,6 +21,6 @@ public final class BalancerEndpoint extends BalancerServiceGrpc.BalancerServiceI
   @Override
   public void balancerStatus(
       BalancerStatusRequest request, StreamObserver<BalancerStatusReply> observer) {
-    responder.onLeader(observer, () -> BalancerCodec.encode(status.get()));
+    responder.onUnconfirmedLeader(observer, () -> BalancerCodec.encode(status.get()));
   }
 }

@@ -25,7 +25,7 @@ public final class CapacityEndpoint extends CapacityServiceGrpc.CapacityServiceI
 
   @Override
   public void reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageReply> observer) {
-    responder.onLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+    responder.onUnconfirmedLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
   }
 
   private ReportUsageReply accept(ReportUsageRequest request) {

@@ -20,7 +20,7 @@ public final class DaxEndpoint extends DaxServiceGrpc.DaxServiceImplBase {
   @Override
   public void announceDaxRouter(
       AnnounceDaxRouterRequest request, StreamObserver<AnnounceDaxRouterReply> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () ->
             DaxCodec.encode(

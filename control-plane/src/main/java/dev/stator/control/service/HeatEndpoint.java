@@ -29,7 +29,7 @@ public final class HeatEndpoint extends HeatServiceGrpc.HeatServiceImplBase {
 
   @Override
   public void reportHeat(HeatReportMessage request, StreamObserver<ReportHeatReply> observer) {
-    responder.onLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+    responder.onUnconfirmedLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
   }
 
   private ReportHeatReply accept(HeatReportMessage request) {
@@ -39,13 +39,13 @@ public final class HeatEndpoint extends HeatServiceGrpc.HeatServiceImplBase {
 
   @Override
   public void overview(HeatOverviewRequest request, StreamObserver<HeatOverviewMessage> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer, () -> HeatCodec.encode(store.overview(image.get(), request.getPartitionsMax())));
   }
 
   @Override
   public void hotKeys(HotKeysRequest request, StreamObserver<HotKeysReply> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () -> {
           var reply = HotKeysReply.newBuilder();

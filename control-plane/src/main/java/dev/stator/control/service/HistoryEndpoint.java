@@ -46,7 +46,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   @Override
   public void reportTraffic(
       TrafficBatchMessage request, StreamObserver<ReportTrafficReply> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () ->
             ReportTrafficReply.newBuilder()
@@ -56,7 +56,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
 
   @Override
   public void readSeries(SeriesRequest request, StreamObserver<TimeSeriesMessage> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer, () -> TrafficCodec.encode(history.series(request.getPeriodMillis())));
   }
 
@@ -64,20 +64,20 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   public void readTableSeries(
       TableSeriesRequest request, StreamObserver<TableSeriesMessage> observer) {
     var key = UsageCodec.decode(request.getKey());
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer, () -> TrafficCodec.encode(history.tableSeries(key, request.getPeriodMillis())));
   }
 
   @Override
   public void readThrottles(
       RecentThrottlesRequest request, StreamObserver<RecentThrottlesMessage> observer) {
-    responder.onLeader(observer, () -> UsageCodec.encode(history.recentThrottles()));
+    responder.onUnconfirmedLeader(observer, () -> UsageCodec.encode(history.recentThrottles()));
   }
 
   @Override
   public void readNodeSeries(
       NodeSeriesRequest request, StreamObserver<NodeSeriesMessage> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () ->
             TrafficCodec.encode(
@@ -86,7 +86,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
 
   @Override
   public void readEvents(EventsRequest request, StreamObserver<EventsReply> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () -> EventCodec.encode(history.events(request.getNodeId(), request.getTableId())));
   }
@@ -95,7 +95,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   public void readUsage(UsagePageRequest request, StreamObserver<UsagePageMessage> observer) {
     var after = request.hasAfter() ? UsageCodec.decode(request.getAfter()) : null;
     var recent = request.hasRecent() ? UsageCodec.decode(request.getRecent()) : null;
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer, () -> UsageCodec.encode(history.usage(recent, after, request.getLimit())));
   }
 
@@ -104,12 +104,12 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
       LoadPeriodRequest request, StreamObserver<LoadPeriodMessage> observer) {
     var query =
         new LoadPeriod.Query(request.getFromMillis(), request.getToMillis(), request.getTableId());
-    responder.onLeader(observer, () -> UsageCodec.encode(history.loadPeriod(query)));
+    responder.onUnconfirmedLeader(observer, () -> UsageCodec.encode(history.loadPeriod(query)));
   }
 
   @Override
   public void readHeatGrid(HeatGridRequest request, StreamObserver<HeatGridMessage> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () -> {
           var metric = HeatGrid.Metric.valueOf(request.getMetric().name());
@@ -121,7 +121,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
 
   @Override
   public void readRangeLoad(RangeLoadRequest request, StreamObserver<RangeLoadMessage> observer) {
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () ->
             HeatGridCodec.encode(
@@ -142,7 +142,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
       observer.onCompleted();
       return;
     }
-    responder.onLeader(
+    responder.onUnconfirmedLeader(
         observer,
         () -> HistoryPageCodec.encode(history.changesAfter(HistoryPageCodec.decode(request))));
   }

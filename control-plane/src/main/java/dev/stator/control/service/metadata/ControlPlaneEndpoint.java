@@ -131,7 +131,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
       responder.onAnyMember(observer, () -> nodes.members(request));
     } else {
       // A follower has no reports, so its reply would end the list early.
-      responder.onLeader(observer, () -> nodes.members(request));
+      responder.onUnconfirmedLeader(observer, () -> nodes.members(request));
     }
   }
 
@@ -144,7 +144,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
 
   @Override
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
-    responder.onLeader(observer, () -> nodes.heartbeat(request));
+    responder.onUnconfirmedLeader(observer, () -> nodes.heartbeat(request));
   }
 
   @Override
@@ -199,7 +199,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
 
   @Override
   public void runTriggers(RunTriggersRequest request, StreamObserver<RunTriggersReply> observer) {
-    responder.onLeader(observer, () -> triggers.run(request));
+    responder.onUnconfirmedLeader(observer, () -> triggers.run(request));
   }
 
   @Override
