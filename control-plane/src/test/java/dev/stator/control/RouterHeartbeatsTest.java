@@ -1,5 +1,8 @@
 package dev.stator.control;
 
+import dev.stator.rpc.latency.HiddenPauseMonitor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,7 +43,7 @@ class RouterHeartbeatsTest {
                 () -> members,
                 channels::to,
                 () -> image,
-                () -> rounds.incrementAndGet() < 0)) {
+                () -> rounds.incrementAndGet() < 0, new HiddenPauseMonitor(System::nanoTime))) {
       heartbeats.start();
       Await.until("the first heartbeat has timed out", () -> rounds.get() > 1);
       assertFalse(heartbeats.knowsOfOthers());
@@ -60,9 +63,11 @@ class RouterHeartbeatsTest {
       var addresses = control.members.stream().map(Peer::serviceAddress).toList();
       var diagnostics = new DiagnosticsClient(channels::to);
       var image = ClusterImage.EMPTY.withClusterVersion(4);
+      var hiddenNanos = new AtomicLong();
+      var pauses = new HiddenPauseMonitor(() -> System.nanoTime() - hiddenNanos.get());
       try (var heartbeats =
           new RouterHeartbeats(
-              "0.0.0.0:8000", () -> addresses, channels::to, () -> image, () -> true)) {
+              "0.0.0.0:8000", () -> addresses, channels::to, () -> image, () -> true, pauses)) {
         heartbeats.start();
         Await.until(
             "every member knows the router",
@@ -72,6 +77,14 @@ class RouterHeartbeatsTest {
                         diagnostics.listRouters(each).known().stream()
                             .anyMatch(router -> !router.stopped())));
         control.stop(control.awaitLeader());
+
+        heartbeats.compareClocks();
+        assertEquals(0, pauses.peerMillisAfterPause());
+        hiddenNanos.set(Duration.ofHours(1).toNanos());
+        Await.until("the other members show the pause", () -> {
+          heartbeats.compareClocks();
+          return pauses.peerMillisAfterPause() > 0;
+        });
       }
 
       var probe = new MemberProbe(channels::to, Await.TIMEOUT);

@@ -1,5 +1,6 @@
 package dev.stator.router;
 
+import dev.stator.rpc.latency.HiddenPauseMonitor;
 import dev.stator.admin.AdminClient;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.clusterbackup.ReplacedProperty;
@@ -301,6 +302,7 @@ public final class Router implements AutoCloseable {
                       findings)
                   .serving(new TableScope(config.account(), config.region())),
               slowRequests::read));
+      var hiddenPauses = new HiddenPauseMonitor(System::nanoTime);
       var heartbeats =
           parts.add(
               new RouterHeartbeats(
@@ -308,8 +310,9 @@ public final class Router implements AutoCloseable {
                   controlPlane::addresses,
                   channels::to,
                   map::image,
-                  () -> health.notRoutingBecause().isEmpty()));
+                  () -> health.notRoutingBecause().isEmpty(), hiddenPauses));
       heartbeats.start();
+      frontEnd.operations().watchHiddenPauses(heartbeats::compareClocks, hiddenPauses::peerMillisAfterPause);
       var rejected = map.rejected();
       if (config.security().enabled()) {
         var keys =

@@ -1,5 +1,6 @@
 package dev.stator.control.service;
 
+import java.util.concurrent.ThreadLocalRandom;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ListRoutersReply;
@@ -43,6 +44,7 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
   private final FactsCollector facts;
   private final HealthMonitor health;
   private final KnownRouters known = new KnownRouters(System::nanoTime);
+  private final long instance = ThreadLocalRandom.current().nextLong();
   private final AtomicLong ids = new AtomicLong();
   private final Map<Long, RouterStream> routers = new ConcurrentHashMap<>();
 
@@ -76,7 +78,7 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
     String unique = KnownRouter.uniqueAddress(address, CallerAddress.current());
     known.record(unique, request.getInstance(), request.getStopping(), request.getReady());
     boolean othersReady = !request.getReady() && known.areMostOthersReady(unique);
-    reply.onNext(RouterHeartbeatReply.newBuilder().setOthersReady(othersReady).build());
+    reply.onNext(RouterHeartbeatReply.newBuilder().setOthersReady(othersReady).setInstance(instance).setMonotonicNanos(System.nanoTime()).setWallMillis(System.currentTimeMillis()).build());
     reply.onCompleted();
   }
 

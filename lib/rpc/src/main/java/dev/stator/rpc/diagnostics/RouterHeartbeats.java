@@ -1,5 +1,8 @@
 package dev.stator.rpc.diagnostics;
 
+import dev.stator.rpc.latency.HiddenPauseMonitor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.RouterHeartbeatReply;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells every control plane member that this router runs, whether it is ready, and when it shuts
- * down cleanly.
+ * down cleanly. The replies show a pause that this machine's clocks have missed.
  */
 public final class RouterHeartbeats implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouterHeartbeats.class);
@@ -38,6 +41,7 @@ public final class RouterHeartbeats implements AutoCloseable {
   private final Supplier<ClusterImage> map;
   private final BackgroundLoop loop = new BackgroundLoop("router-heartbeat", this::runRound);
   private final BooleanSupplier ready;
+  private final HiddenPauseMonitor pauses;
   private volatile boolean knowsOfOthers;
   private volatile boolean othersReady;
 
@@ -46,7 +50,9 @@ public final class RouterHeartbeats implements AutoCloseable {
       Supplier<List<String>> members,
       Function<String, Channel> channels,
       Supplier<ClusterImage> map,
-      BooleanSupplier ready) {
+      BooleanSupplier ready,
+ HiddenPauseMonitor pauses) {
+ this.pauses = pauses;
     this.ready = ready;
     this.heartbeat =
         RouterHeartbeatRequest.newBuilder()
@@ -63,8 +69,42 @@ public final class RouterHeartbeats implements AutoCloseable {
   }
 
   private Duration runRound() {
-    var request = heartbeat.toBuilder().setReady(ready.getAsBoolean()).build();
-    return sendToAll(request) && knowsOfOthers ? INTERVAL : INTERVAL.dividedBy(10);
+    return sendToAll(currentHeartbeat()) && knowsOfOthers ? INTERVAL : INTERVAL.dividedBy(10);
+  }
+
+  private RouterHeartbeatRequest currentHeartbeat() {
+    return heartbeat.toBuilder().setReady(ready.getAsBoolean()).build();
+  }
+
+  /**
+   * Sends heartbeats now, and waits until a majority has answered or the others have failed. A
+   * majority includes a member on another machine.
+   */
+  public void compareClocks() {
+    var addresses = members.get();
+    if (map.get().clusterVersion() < CLUSTER_VERSION_MIN) {
+      return;
+    }
+    var request = currentHeartbeat();
+    var answered = new LinkedBlockingQueue<Boolean>();
+    for (String member : addresses) {
+      // After a pause, the first call can find that the member has closed the connection.
+      var _ = send(member, request)
+          .exceptionallyCompose(failure -> isTimeout(failure) ? CompletableFuture.failedFuture(failure) : send(member, request))
+          .whenComplete((reply, _) -> answered.add(reply != null));
+    }
+    try {
+      int missing = addresses.size() / 2 + 1;
+      for (int i = 0; i < addresses.size() && missing > 0; i++) {
+        missing -= answered.take() ? 1 : 0;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean isTimeout(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 
   /**
@@ -96,9 +136,8 @@ public final class RouterHeartbeats implements AutoCloseable {
         anySaysReady |= call.getValue().get().getOthersReady();
       } catch (ExecutionException e) {
         LOG.debug("The heartbeat to {} failed: {}", call.getKey(), e.getMessage());
-        timeouts += Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
+        timeouts += isTimeout(e) ? 1 : 0;
       } catch (InterruptedException e) {
-        call.getValue().cancel(true);
         Thread.currentThread().interrupt();
       }
     }
@@ -109,10 +148,22 @@ public final class RouterHeartbeats implements AutoCloseable {
     return true;
   }
 
-  private Future<RouterHeartbeatReply> send(String member, RouterHeartbeatRequest request) {
-    return DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
+  private CompletableFuture<RouterHeartbeatReply> send(String member, RouterHeartbeatRequest request) {
+    long sentNanos = System.nanoTime();
+    var call = DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
         .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .routerHeartbeat(request);
+    var result = new CompletableFuture<RouterHeartbeatReply>();
+    call.addListener(() -> {
+      if (call.state() == Future.State.SUCCESS) {
+        var reply = call.resultNow();
+        pauses.received(member, new HiddenPauseMonitor.Reading(reply.getInstance(), reply.getMonotonicNanos(), reply.getWallMillis(), sentNanos));
+        result.complete(reply);
+      } else {
+        result.completeExceptionally(call.exceptionNow());
+      }
+    }, Runnable::run);
+    return result;
   }
 
   @Override

@@ -17,7 +17,7 @@ public final class PauseMonitor implements AutoCloseable {
   private static final int PAUSES_MIN = 3;
 
   /** Requests that have waited for less are covered by deduplication. */
-  private static final long LONG_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+  static final long LONG_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** The longest interval between two retransmissions of TCP on Linux. */
   private static final long RETRANSMISSION_NANOS_MAX = Duration.ofMinutes(2).toNanos();
@@ -49,7 +49,7 @@ public final class PauseMonitor implements AutoCloseable {
       pauses.add(new Pause(now, late));
     }
     if (late >= LONG_PAUSE_NANOS) {
-      long end = now + LONG_PAUSE_NANOS + Math.min(late, RETRANSMISSION_NANOS_MAX);
+      long end = now + lateRequestsNanos(late);
       lateRequestsEndNanos = end - lateRequestsEndNanos > 0 ? end : lateRequestsEndNanos;
     }
     pauses.removeIf(pause -> now - pause.endNanos() > WINDOW.toNanos());
@@ -57,9 +57,13 @@ public final class PauseMonitor implements AutoCloseable {
     return INTERVAL;
   }
 
+  /** If the whole machine was paused, TCP's backoff can delay requests for as long again. */
+  static long lateRequestsNanos(long pauseNanos) {
+    return LONG_PAUSE_NANOS + Math.min(pauseNanos, RETRANSMISSION_NANOS_MAX);
+  }
+
   /**
-   * Whether requests that were sent during a long pause may still arrive. If the whole machine was
-   * paused, TCP's backoff can delay them for as long again. Does not wait for the next sample,
+   * Whether requests that were sent during a long pause may still arrive. Does not wait for the next sample,
    * because requests resume at the same time as the sampling thread.
    */
   public synchronized boolean followsLongPause() {

@@ -1,5 +1,5 @@
 /**
- * Measures the latencies that storage nodes and control plane members report. Start at {@link
+ * Measures the latencies that storage nodes and control plane members report, and detects pauses of routers. Start at {@link
  * dev.stator.rpc.latency.LatencyMonitor}.
  */
 @NullMarked

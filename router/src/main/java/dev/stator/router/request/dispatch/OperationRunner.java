@@ -1,5 +1,6 @@
 package dev.stator.router.request.dispatch;
 
+import java.util.function.LongSupplier;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
@@ -192,6 +193,11 @@ public final class OperationRunner {
     abandoned.watchPauses(followsLongPause);
   }
 
+  /** See {@link AbandonedAttempts.HiddenPauses}. */
+  public void watchHiddenPauses(Runnable compareClocks, LongSupplier millisAfterPause) {
+    abandoned.watchHiddenPauses(new AbandonedAttempts.HiddenPauses(compareClocks, millisAfterPause));
+  }
+
   /** Returns the lab's API faults, which the caller updates with each cluster map. */
   public FaultInjector faults() {
     return faults;
@@ -306,7 +312,7 @@ public final class OperationRunner {
           parsed.context().injectFaults(faults.select(entry.name(), parsed.principal()));
         }
         if (!entry.isData()) {
-          abandoned.check(request);
+          abandoned.checkOperation(request, entry.changesTables());
           if (entry.changesTables()) {
             services.tables().requireWritable();
           }
@@ -366,7 +372,7 @@ public final class OperationRunner {
       var created = new RequestContext(caller, request.memory(), this::writeId);
       context = created;
       created.setStrictRules(strictRules());
-      created.setAbandonmentCheck(() -> abandoned.check(request));
+      created.setAbandonmentCheck(notAfterMillis -> abandoned.checkWrite(request, notAfterMillis));
       var permit = request.memory().permit();
       if (permit != null && admission().isContended()) {
         permit.setRetry(SdkHeaders.attempt(request::header).equals(SdkAttempt.RETRY));

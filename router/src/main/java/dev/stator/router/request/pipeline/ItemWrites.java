@@ -64,7 +64,7 @@ final class ItemWrites {
     var memory = request.memory();
     LongFunction<Bytes> command =
         notAfterMillis -> {
-          request.requireNotAbandoned();
+          request.requireNotAbandoned(notAfterMillis);
           if (id.attempt() instanceof SdkAttempt.Retry) {
             storage.requireRetryIsSafe(plan.rowKey());
           }

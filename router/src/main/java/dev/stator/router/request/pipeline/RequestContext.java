@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import java.util.function.LongConsumer;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.fault.StrictRule;
@@ -37,7 +38,7 @@ public final class RequestContext {
   private volatile boolean earlierAttemptsThrottled;
   private @Nullable RequestFaults faults;
   private @Nullable UnparsedRequest unparsed;
-  private Runnable abandonmentCheck = () -> {};
+  private LongConsumer abandonmentCheck = _ -> {};
 
   // The parts of a batch all set the same values, before the request's thread reads them.
   private RequestKind kind = RequestKind.OTHER;
@@ -164,14 +165,14 @@ public final class RequestContext {
     return unparsed;
   }
 
-  /** Sets a check that throws if the client has abandoned the request. */
-  public void setAbandonmentCheck(Runnable check) {
+  /** Sets a check of each notAfter, which throws if the client has abandoned the request. */
+  public void setAbandonmentCheck(LongConsumer check) {
     abandonmentCheck = check;
   }
 
   /** Call this after choosing a write's notAfter, which then limits every later wait. */
-  void requireNotAbandoned() {
-    abandonmentCheck.run();
+  void requireNotAbandoned(long notAfterMillis) {
+    abandonmentCheck.accept(notAfterMillis);
   }
 
   WriteId writeId(int position) {

@@ -178,7 +178,7 @@ final class TransactionWriter {
     exceededLimits.clear();
     var id = new TransactionId(ledgerKey, ThreadLocalRandom.current().nextLong());
     long notAfterMillis = client.notAfterMillis(ledgerKey, writes);
-    request.requireNotAbandoned();
+    request.requireNotAbandoned(notAfterMillis);
     if (request.writeId(RequestContext.NOT_IN_BATCH).attempt() instanceof SdkAttempt.Retry) {
       client.requireRetryIsSafe(ledgerKey);
       // The notAfter can also come from a participant that has passed its lead on to the ledger.

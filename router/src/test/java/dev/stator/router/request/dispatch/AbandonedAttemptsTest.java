@@ -1,5 +1,11 @@
 package dev.stator.router.request.dispatch;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.error.RequestException;
@@ -9,10 +15,12 @@ import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which dates count as placeholders when the router's clocks have not advanced together. */
+/** Which dates count as old when the router's clocks have not followed the true time. */
 class AbandonedAttemptsTest {
   private Instant wall = Instant.parse("2027-01-05T12:00:00Z");
   private long nanos = -7_000_000_000_000_000L;
+  private Duration hidden = Duration.ZERO;
+  private int comparisons;
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -29,19 +37,79 @@ class AbandonedAttemptsTest {
     attempts.watchPauses(() -> true);
     wall = wall.plus(wallAdvance);
     nanos += uptime.toNanos();
-    String date = wall.minus(age).toString().replaceAll("[-:]", "");
 
-    assertEquals(rejected, isRejected(attempts, date));
+    assertEquals(rejected, isRejected(wall.minus(age), request -> attempts.checkOperation(request, false)));
   }
 
-  private static boolean isRejected(AbandonedAttempts attempts, String date) {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWriteFromAHiddenPauseGetsNoCurrentDeadline(boolean wallClockIsCorrected) {
+    var attempts = watchingHiddenPauses();
+    var sent = wall;
+    assertFalse(rejectsWrite(attempts, sent, wall));
+    assertEquals(0, comparisons);
+
+    hidden = Duration.ofSeconds(45);
+    var now = sent.plus(hidden);
+    wall = wallClockIsCorrected ? now : wall;
+    assertTrue(rejectsWrite(attempts, sent, now));
+    assertFalse(rejectsWrite(attempts, now, wall));
+    assertFalse(rejectsWrite(attempts, now, now));
+    assertFalse(rejectsWrite(attempts, Instant.EPOCH, now));
+  }
+
+  @Test
+  void aPartitionClockThatLeadsCostsFewComparisonsAndHidesNoPause() {
+    var attempts = watchingHiddenPauses();
+    var lead = Duration.ofHours(1);
+    for (int second = 0; second < 90; second++) {
+      wall = wall.plusSeconds(1);
+      nanos += 1_000_000_000;
+      assertFalse(rejectsWrite(attempts, wall, wall.plus(lead)));
+    }
+    assertEquals(2, comparisons);
+
+    hidden = Duration.ofSeconds(45);
+    assertTrue(rejectsWrite(attempts, wall, wall.plus(lead).plus(hidden)));
+  }
+
+  @Test
+  void aChangeOfATableFromAHiddenPauseIsRejected() {
+    var attempts = watchingHiddenPauses();
+    hidden = Duration.ofSeconds(45);
+    assertFalse(isRejected(wall, request -> attempts.checkOperation(request, false)));
+    assertTrue(isRejected(wall, request -> attempts.checkOperation(request, true)));
+    assertFalse(isRejected(wall.plus(hidden), request -> attempts.checkOperation(request, true)));
+  }
+
+  /** The pause becomes known only through a comparison. */
+  private AbandonedAttempts watchingHiddenPauses() {
+    var start = wall;
+    long startNanos = nanos;
+    var attempts = new AbandonedAttempts(() -> wall.toEpochMilli(), () -> nanos);
+    var known = new AtomicLong();
+    Runnable compare = () -> {
+      comparisons++;
+      known.set(hidden.isZero() ? 0 : start.plusNanos(nanos - startNanos).plus(hidden).toEpochMilli());
+    };
+    attempts.watchHiddenPauses(new AbandonedAttempts.HiddenPauses(compare, known::get));
+    return attempts;
+  }
+
+  private static boolean rejectsWrite(AbandonedAttempts attempts, Instant signed, Instant partitionClock) {
+    long notAfterMillis = partitionClock.plusSeconds(10).toEpochMilli();
+    return isRejected(signed, request -> attempts.checkWrite(request, notAfterMillis));
+  }
+
+  private static boolean isRejected(Instant signed, Consumer<ApiRequest> check) {
+    String date = signed.toString().replaceAll("[-:]", "");
     var request =
         Proxy.newProxyInstance(
             ApiRequest.class.getClassLoader(),
             new Class<?>[] {ApiRequest.class},
             (_, _, arguments) -> arguments[0].equals("x-amz-date") ? date : null);
     try {
-      attempts.check((ApiRequest) request);
+      check.accept((ApiRequest) request);
       return false;
     } catch (RequestException e) {
       return true;
