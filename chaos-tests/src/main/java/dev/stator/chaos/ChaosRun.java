@@ -326,10 +326,12 @@ public final class ChaosRun {
     if (options.proxy() != null) {
       return options.servers() ? LoadBalancer.ROUTERS_MAX : ROUTERS;
     }
-    // A router can get a peer's disk or settings only if it has a peer. One also writes during a hidden pause.
+    // A router can get a peer's disk or settings only if it has a peer. One also writes during a
+    // hidden pause.
     boolean needsPeer =
-        options.faults().contains(FaultKind.HIDDEN_PAUSE) || (
-        !options.servers() && options.mistakes().stream().anyMatch(m -> m.scope() == Scope.ROUTER));
+        options.faults().contains(FaultKind.HIDDEN_PAUSE)
+            || (!options.servers()
+                && options.mistakes().stream().anyMatch(m -> m.scope() == Scope.ROUTER));
     return options.load() == Options.Load.MINIMAL && !needsPeer ? 1 : ROUTERS;
   }
 

@@ -59,7 +59,9 @@ final class HiddenPauseCheck {
         var rest = written.stream().filter(key -> !overwritten.contains(key)).toList();
         overwritten.addAll(write(running, rest, NEW));
       }
-      var reads = CompletableFuture.supplyAsync(() -> callAll(overwritten, paused::read), Thread::startVirtualThread);
+      var reads =
+          CompletableFuture.supplyAsync(
+              () -> callAll(overwritten, paused::read), Thread::startVirtualThread);
       Thread.sleep(SEND_TIME);
       resume.run();
       reads.join().forEach(this::record);
@@ -83,7 +85,10 @@ final class HiddenPauseCheck {
   private static Map<String, Long> callAll(List<String> keys, Function<String, Answer<Long>> call) {
     var results = new LinkedHashMap<String, Long>();
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      var answers = keys.stream().map(key -> CompletableFuture.supplyAsync(() -> call.apply(key), executor)).toList();
+      var answers =
+          keys.stream()
+              .map(key -> CompletableFuture.supplyAsync(() -> call.apply(key), executor))
+              .toList();
       for (int i = 0; i < keys.size(); i++) {
         if (answers.get(i).join() instanceof Answer.Known<Long>(var value)) {
           results.put(keys.get(i), value);
@@ -96,6 +101,7 @@ final class HiddenPauseCheck {
   Verdict judge() {
     return staleKeys.isEmpty()
         ? new Verdict.Pass("%d reads after %d pauses were current".formatted(currentReads, pauses))
-        : new Verdict.Violation("consistent reads after a hidden pause returned overwritten values of " + staleKeys);
+        : new Verdict.Violation(
+            "consistent reads after a hidden pause returned overwritten values of " + staleKeys);
   }
 }

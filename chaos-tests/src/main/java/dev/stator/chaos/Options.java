@@ -341,7 +341,8 @@ public record Options(
           "--restores checks times, so it excludes the fault clock-jump");
     }
     if (cache && faults.contains(FaultKind.HIDDEN_PAUSE)) {
-      throw new IllegalArgumentException("--cache checks times, so it excludes the fault hidden-pause");
+      throw new IllegalArgumentException(
+          "--cache checks times, so it excludes the fault hidden-pause");
     }
     if (load != Load.FULL && (cache || plantedBug != null)) {
       throw new IllegalArgumentException("--cache and --planted-bug need --load full");

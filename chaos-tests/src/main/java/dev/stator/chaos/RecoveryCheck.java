@@ -236,7 +236,8 @@ final class RecoveryCheck implements ClusterProbe {
   }
 
   @Override
-  public void readAcross(String router, Step pause, Step resume) throws IOException, InterruptedException {
+  public void readAcross(String router, Step pause, Step resume)
+      throws IOException, InterruptedException {
     hiddenPauses.run(router, pause, resume);
   }
 

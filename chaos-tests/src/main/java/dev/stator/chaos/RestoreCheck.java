@@ -149,7 +149,8 @@ final class RestoreCheck implements AutoCloseable {
               clock.offset().toMillis()));
     } else if (fault instanceof Fault.HiddenPause) {
       long endMillis = System.currentTimeMillis();
-      skews.add(new ClockSkews.Skew(start.toEpochMilli(), endMillis, start.toEpochMilli() - endMillis));
+      skews.add(
+          new ClockSkews.Skew(start.toEpochMilli(), endMillis, start.toEpochMilli() - endMillis));
     }
   }
 

@@ -25,7 +25,8 @@ class ChaosRunTest {
   /** A shorter run also injects every fault, and continues until each checker has enough work. */
   private static final int FEATURE_SECONDS = Tier.isScenarioRun() ? 60 : 300;
 
-  private static final String HIDDEN_PAUSE = " --faults hidden-pause --storage-nodes 3 --reshape none --load minimal";
+  private static final String HIDDEN_PAUSE =
+      " --faults hidden-pause --storage-nodes 3 --reshape none --load minimal";
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -75,7 +76,8 @@ class ChaosRunTest {
   void aHiddenPauseMakesLeaseReadsStale() {
     var result = attempt(30, "--servers --reads lease" + HIDDEN_PAUSE);
     assertEquals(ChaosRun.VIOLATED, result.exitCode(), result.output());
-    assertTrue(result.output().contains("after a hidden pause returned overwritten"), result.output());
+    assertTrue(
+        result.output().contains("after a hidden pause returned overwritten"), result.output());
   }
 
   @Soak

@@ -1,10 +1,5 @@
 package dev.stator.control;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.Status;
-import dev.stator.proto.wire.JobsRequest;
-import dev.stator.proto.wire.ControlPlaneServiceGrpc;
-import dev.stator.runtime.grpc.GrpcChannels;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -31,15 +26,20 @@ import dev.stator.proto.cluster.ChangedTable;
 import dev.stator.proto.cluster.NewTable;
 import dev.stator.proto.cluster.TableChange;
 import dev.stator.proto.node.Registration;
+import dev.stator.proto.wire.ControlPlaneServiceGrpc;
+import dev.stator.proto.wire.JobsRequest;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.control.RegistrationPendingException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
+import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -238,11 +238,21 @@ class ControlPlaneTest {
   /** It cannot tell stopped followers from those that have elected a successor. */
   private static void assertALeaderWithoutAMajorityAnswersNoRead(TestControlPlane control) {
     String leader = control.awaitLeader();
-    var address = control.members.stream().filter(member -> member.id().equals(leader)).findFirst().orElseThrow().serviceAddress();
+    var address =
+        control.members.stream()
+            .filter(member -> member.id().equals(leader))
+            .findFirst()
+            .orElseThrow()
+            .serviceAddress();
     try (var channels = new GrpcChannels()) {
       var stub = ControlPlaneServiceGrpc.newBlockingStub(channels.to(address));
-      control.members.stream().map(Peer::id).filter(id -> !id.equals(leader)).forEach(control::stop);
-      var refusal = assertThrows(StatusRuntimeException.class, () -> stub.jobs(JobsRequest.getDefaultInstance()));
+      control.members.stream()
+          .map(Peer::id)
+          .filter(id -> !id.equals(leader))
+          .forEach(control::stop);
+      var refusal =
+          assertThrows(
+              StatusRuntimeException.class, () -> stub.jobs(JobsRequest.getDefaultInstance()));
       assertEquals(Status.Code.UNAVAILABLE, refusal.getStatus().getCode());
     }
   }

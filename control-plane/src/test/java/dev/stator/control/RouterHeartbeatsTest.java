@@ -1,8 +1,5 @@
 package dev.stator.control;
 
-import dev.stator.rpc.latency.HiddenPauseMonitor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +10,7 @@ import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.KnownRouter;
 import dev.stator.rpc.diagnostics.RouterHeartbeats;
 import dev.stator.rpc.health.ClusterSurveyor;
+import dev.stator.rpc.latency.HiddenPauseMonitor;
 import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.grpc.GrpcChannels;
@@ -21,8 +19,10 @@ import dev.stator.testing.Slow;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +43,8 @@ class RouterHeartbeatsTest {
                 () -> members,
                 channels::to,
                 () -> image,
-                () -> rounds.incrementAndGet() < 0, new HiddenPauseMonitor(System::nanoTime))) {
+                () -> rounds.incrementAndGet() < 0,
+                new HiddenPauseMonitor(System::nanoTime))) {
       heartbeats.start();
       Await.until("the first heartbeat has timed out", () -> rounds.get() > 1);
       assertFalse(heartbeats.knowsOfOthers());
@@ -81,10 +82,12 @@ class RouterHeartbeatsTest {
         heartbeats.compareClocks();
         assertEquals(0, pauses.peerMillisAfterPause());
         hiddenNanos.set(Duration.ofHours(1).toNanos());
-        Await.until("the other members show the pause", () -> {
-          heartbeats.compareClocks();
-          return pauses.peerMillisAfterPause() > 0;
-        });
+        Await.until(
+            "the other members show the pause",
+            () -> {
+              heartbeats.compareClocks();
+              return pauses.peerMillisAfterPause() > 0;
+            });
       }
 
       var probe = new MemberProbe(channels::to, Await.TIMEOUT);

@@ -1,6 +1,5 @@
 package dev.stator.router;
 
-import dev.stator.rpc.latency.HiddenPauseMonitor;
 import dev.stator.admin.AdminClient;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.clusterbackup.ReplacedProperty;
@@ -33,6 +32,7 @@ import dev.stator.rpc.feed.GrpcFeedNodes;
 import dev.stator.rpc.health.ReplicaRules;
 import dev.stator.rpc.health.RouterRules;
 import dev.stator.rpc.keys.KeyReporter;
+import dev.stator.rpc.latency.HiddenPauseMonitor;
 import dev.stator.rpc.latency.PauseMonitor;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
@@ -310,9 +310,12 @@ public final class Router implements AutoCloseable {
                   controlPlane::addresses,
                   channels::to,
                   map::image,
-                  () -> health.notRoutingBecause().isEmpty(), hiddenPauses));
+                  () -> health.notRoutingBecause().isEmpty(),
+                  hiddenPauses));
       heartbeats.start();
-      frontEnd.operations().watchHiddenPauses(heartbeats::compareClocks, hiddenPauses::peerMillisAfterPause);
+      frontEnd
+          .operations()
+          .watchHiddenPauses(heartbeats::compareClocks, hiddenPauses::peerMillisAfterPause);
       var rejected = map.rejected();
       if (config.security().enabled()) {
         var keys =

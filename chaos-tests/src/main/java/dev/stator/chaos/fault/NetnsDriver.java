@@ -71,7 +71,10 @@ public final class NetnsDriver implements Driver {
                 FaultKind.POWER_CUT, FaultKind.TORN_WRITE, FaultKind.IO_ERROR, FaultKind.SLOW_DISK)
             ? IoControl.compile(NamespaceSandbox.SCRATCH)
             : null;
-    pauseLibrary = injectsAny(FaultKind.HIDDEN_PAUSE) ? StoppableClocks.compile(NamespaceSandbox.SCRATCH) : null;
+    pauseLibrary =
+        injectsAny(FaultKind.HIDDEN_PAUSE)
+            ? StoppableClocks.compile(NamespaceSandbox.SCRATCH)
+            : null;
     Files.createDirectories(logs());
     network = new SwitchNetwork();
   }

@@ -25,7 +25,8 @@ public final class CapacityEndpoint extends CapacityServiceGrpc.CapacityServiceI
 
   @Override
   public void reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageReply> observer) {
-    responder.onUnconfirmedLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+    responder.onUnconfirmedLeader(
+        observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
   }
 
   private ReportUsageReply accept(ReportUsageRequest request) {

@@ -1,6 +1,5 @@
 package dev.stator.control.service;
 
-import java.util.concurrent.ThreadLocalRandom;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ListRoutersReply;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
@@ -78,7 +78,13 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
     String unique = KnownRouter.uniqueAddress(address, CallerAddress.current());
     known.record(unique, request.getInstance(), request.getStopping(), request.getReady());
     boolean othersReady = !request.getReady() && known.areMostOthersReady(unique);
-    reply.onNext(RouterHeartbeatReply.newBuilder().setOthersReady(othersReady).setInstance(instance).setMonotonicNanos(System.nanoTime()).setWallMillis(System.currentTimeMillis()).build());
+    reply.onNext(
+        RouterHeartbeatReply.newBuilder()
+            .setOthersReady(othersReady)
+            .setInstance(instance)
+            .setMonotonicNanos(System.nanoTime())
+            .setWallMillis(System.currentTimeMillis())
+            .build());
     reply.onCompleted();
   }
 

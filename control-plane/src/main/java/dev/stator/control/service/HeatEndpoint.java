@@ -29,7 +29,8 @@ public final class HeatEndpoint extends HeatServiceGrpc.HeatServiceImplBase {
 
   @Override
   public void reportHeat(HeatReportMessage request, StreamObserver<ReportHeatReply> observer) {
-    responder.onUnconfirmedLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+    responder.onUnconfirmedLeader(
+        observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
   }
 
   private ReportHeatReply accept(HeatReportMessage request) {

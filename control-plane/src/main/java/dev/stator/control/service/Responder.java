@@ -31,17 +31,19 @@ public final class Responder {
    * completed change. Otherwise the error's trailer names the leader.
    */
   public <T> void onLeader(StreamObserver<T> observer, Callable<T> handler) {
-    onUnconfirmedLeader(observer, () -> {
-      if (leadership.confirm() < 0) {
-        throw notLeader("no majority has confirmed that this member leads");
-      }
-      return handler.call();
-    });
+    onUnconfirmedLeader(
+        observer,
+        () -> {
+          if (leadership.confirm() < 0) {
+            throw notLeader("no majority has confirmed that this member leads");
+          }
+          return handler.call();
+        });
   }
 
   /**
-   * Like {@link #onLeader}, but also runs on a deposed leader that does not know it yet. For periodic
-   * reports and statistics, and for handlers that confirm the leadership themselves.
+   * Like {@link #onLeader}, but also runs on a deposed leader that does not know it yet. For
+   * periodic reports and statistics, and for handlers that confirm the leadership themselves.
    */
   public <T> void onUnconfirmedLeader(StreamObserver<T> observer, Callable<T> handler) {
     onAnyMember(

@@ -1,7 +1,7 @@
 package dev.stator.chaos.fault.schedule;
 
-import java.io.IOException;
 import dev.stator.chaos.fault.Topology;
+import java.io.IOException;
 import java.time.Instant;
 
 /** Lets a schedule wait for the cluster, and report to the run. */
@@ -33,7 +33,8 @@ public interface ClusterProbe {
 
   /**
    * Writes items through a router, runs {@code pause}, and overwrites them through another router.
-   * It then sends consistent reads to the first router, runs {@code resume}, and checks the results.
+   * It then sends consistent reads to the first router, runs {@code resume}, and checks the
+   * results.
    */
   void readAcross(String router, Step pause, Step resume) throws IOException, InterruptedException;
 

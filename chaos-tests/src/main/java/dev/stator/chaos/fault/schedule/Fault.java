@@ -14,7 +14,8 @@ import java.util.Set;
 public sealed interface Fault {
   FaultKind kind();
 
-  void inject(FaultInjector injector, ClusterProbe cluster) throws IOException, InterruptedException;
+  void inject(FaultInjector injector, ClusterProbe cluster)
+      throws IOException, InterruptedException;
 
   void undo(FaultInjector injector) throws IOException;
 
@@ -49,7 +50,8 @@ public sealed interface Fault {
    * @param others are cut off from the two until shortly after the pause, as by TCP's backoff
    * @param atLeast the pause also lasts until the others have overwritten some items
    */
-  record HiddenPause(String router, String node, List<String> others, Duration atLeast) implements Fault {
+  record HiddenPause(String router, String node, List<String> others, Duration atLeast)
+      implements Fault {
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
 
     @Override
@@ -62,7 +64,8 @@ public sealed interface Fault {
     }
 
     @Override
-    public void inject(FaultInjector injector, ClusterProbe cluster) throws IOException, InterruptedException {
+    public void inject(FaultInjector injector, ClusterProbe cluster)
+        throws IOException, InterruptedException {
       cluster.readAcross(router, () -> pause(injector), () -> resume(injector));
     }
 

@@ -106,7 +106,10 @@ final class FaultGenerator {
   private Fault hiddenPause(int turn) {
     String router = inTurn(topology.routerNames(), turn);
     String node = topology.combined() ? router : inTurn(nodes, turn);
-    return new Fault.HiddenPause(router, node, without(topology.names(), List.of(router, node)),
+    return new Fault.HiddenPause(
+        router,
+        node,
+        without(topology.names(), List.of(router, node)),
         turn % 3 == 2 ? FaultSchedule.LONG_PAUSE : Duration.ZERO);
   }
 

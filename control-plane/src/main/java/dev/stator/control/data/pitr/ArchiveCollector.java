@@ -273,7 +273,8 @@ final class ArchiveCollector {
       var locator = Locator.find(cluster.store(), name);
       long now = cluster.time().earliestMillis();
       if (locator != null && locator.last() == null) {
-        // This fails on a deposed leader, whose map lacks the archives that its successor has begun.
+        // This fails on a deposed leader, whose map lacks the archives that its successor has
+        // begun.
         var _ = cluster.change(List.of());
         seal(
             locator.layout(),

@@ -1,13 +1,12 @@
 package dev.stator.control.data.pitr;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.stator.control.data.pitr.chain.Locator;
-import java.io.IOException;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
+import dev.stator.control.data.pitr.chain.Locator;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
@@ -19,6 +18,7 @@ import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.pitr.ListingPage;
 import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.proto.tablebackup.BackupRecords;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.stator.rpc.diagnostics;
 
-import dev.stator.rpc.latency.HiddenPauseMonitor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.RouterHeartbeatReply;
 import dev.stator.proto.wire.RouterHeartbeatRequest;
+import dev.stator.rpc.latency.HiddenPauseMonitor;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -51,8 +51,8 @@ public final class RouterHeartbeats implements AutoCloseable {
       Function<String, Channel> channels,
       Supplier<ClusterImage> map,
       BooleanSupplier ready,
- HiddenPauseMonitor pauses) {
- this.pauses = pauses;
+      HiddenPauseMonitor pauses) {
+    this.pauses = pauses;
     this.ready = ready;
     this.heartbeat =
         RouterHeartbeatRequest.newBuilder()
@@ -89,9 +89,13 @@ public final class RouterHeartbeats implements AutoCloseable {
     var answered = new LinkedBlockingQueue<Boolean>();
     for (String member : addresses) {
       // After a pause, the first call can find that the member has closed the connection.
-      var _ = send(member, request)
-          .exceptionallyCompose(failure -> isTimeout(failure) ? CompletableFuture.failedFuture(failure) : send(member, request))
-          .whenComplete((reply, _) -> answered.add(reply != null));
+      var _ =
+          send(member, request)
+              .exceptionallyCompose(failure ->
+                  isTimeout(failure)
+                      ? CompletableFuture.failedFuture(failure)
+                      : send(member, request))
+              .whenComplete((reply, _) -> answered.add(reply != null));
     }
     try {
       int missing = addresses.size() / 2 + 1;
@@ -148,21 +152,31 @@ public final class RouterHeartbeats implements AutoCloseable {
     return true;
   }
 
-  private CompletableFuture<RouterHeartbeatReply> send(String member, RouterHeartbeatRequest request) {
+  private CompletableFuture<RouterHeartbeatReply> send(
+      String member, RouterHeartbeatRequest request) {
     long sentNanos = System.nanoTime();
-    var call = DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
-        .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .routerHeartbeat(request);
+    var call =
+        DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
+            .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .routerHeartbeat(request);
     var result = new CompletableFuture<RouterHeartbeatReply>();
-    call.addListener(() -> {
-      if (call.state() == Future.State.SUCCESS) {
-        var reply = call.resultNow();
-        pauses.received(member, new HiddenPauseMonitor.Reading(reply.getInstance(), reply.getMonotonicNanos(), reply.getWallMillis(), sentNanos));
-        result.complete(reply);
-      } else {
-        result.completeExceptionally(call.exceptionNow());
-      }
-    }, Runnable::run);
+    call.addListener(
+        () -> {
+          if (call.state() == Future.State.SUCCESS) {
+            var reply = call.resultNow();
+            pauses.received(
+                member,
+                new HiddenPauseMonitor.Reading(
+                    reply.getInstance(),
+                    reply.getMonotonicNanos(),
+                    reply.getWallMillis(),
+                    sentNanos));
+            result.complete(reply);
+          } else {
+            result.completeExceptionally(call.exceptionNow());
+          }
+        },
+        Runnable::run);
     return result;
   }
 

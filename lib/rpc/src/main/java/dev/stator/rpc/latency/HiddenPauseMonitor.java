@@ -44,9 +44,12 @@ public final class HiddenPauseMonitor {
       long hiddenNanos = (reading.peerNanos - earlier.peerNanos) - (now - earlier.sentNanos);
       if (hiddenNanos >= PauseMonitor.LONG_PAUSE_NANOS) {
         if (peerMillisAfterPause() == 0) {
-          LOG.warn("This machine was paused for {} s, which its clocks do not show. Writes that were sent earlier are rejected", TimeUnit.NANOSECONDS.toSeconds(hiddenNanos));
+          LOG.warn(
+              "This machine was paused for {} s, which its clocks do not show. Writes that were sent earlier are rejected",
+              TimeUnit.NANOSECONDS.toSeconds(hiddenNanos));
         }
-        pause = new Pause(now, reading.peerMillis, now + PauseMonitor.lateRequestsNanos(hiddenNanos));
+        pause =
+            new Pause(now, reading.peerMillis, now + PauseMonitor.lateRequestsNanos(hiddenNanos));
       }
     }
   }
@@ -61,6 +64,8 @@ public final class HiddenPauseMonitor {
       return 0;
     }
     long now = nanoTime.getAsLong();
-    return now - last.endNanos < 0 ? last.peerMillis + TimeUnit.NANOSECONDS.toMillis(now - last.detectedNanos) : 0;
+    return now - last.endNanos < 0
+        ? last.peerMillis + TimeUnit.NANOSECONDS.toMillis(now - last.detectedNanos)
+        : 0;
   }
 }

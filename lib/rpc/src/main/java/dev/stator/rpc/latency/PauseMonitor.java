@@ -63,8 +63,8 @@ public final class PauseMonitor implements AutoCloseable {
   }
 
   /**
-   * Whether requests that were sent during a long pause may still arrive. Does not wait for the next sample,
-   * because requests resume at the same time as the sampling thread.
+   * Whether requests that were sent during a long pause may still arrive. Does not wait for the
+   * next sample, because requests resume at the same time as the sampling thread.
    */
   public synchronized boolean followsLongPause() {
     var now = clock.get();

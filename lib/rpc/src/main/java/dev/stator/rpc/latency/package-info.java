@@ -1,6 +1,6 @@
 /**
- * Measures the latencies that storage nodes and control plane members report, and detects pauses of routers. Start at {@link
- * dev.stator.rpc.latency.LatencyMonitor}.
+ * Measures the latencies that storage nodes and control plane members report, and detects pauses of
+ * routers. Start at {@link dev.stator.rpc.latency.LatencyMonitor}.
  */
 @NullMarked
 package dev.stator.rpc.latency;

@@ -11,7 +11,8 @@ class HiddenPauseMonitorTest {
   private long peerSeconds = 9_000;
   private long peerWallSeconds = 1_800_000_000;
   private long instance = 7;
-  private final HiddenPauseMonitor monitor = new HiddenPauseMonitor(() -> SECONDS.toNanos(ownSeconds));
+  private final HiddenPauseMonitor monitor =
+      new HiddenPauseMonitor(() -> SECONDS.toNanos(ownSeconds));
 
   @Test
   void afterAHiddenPauseThePeersTimeCountsUntilLateRequestsHaveArrived() {
@@ -57,7 +58,11 @@ class HiddenPauseMonitorTest {
   }
 
   private Reading read() {
-    return new Reading(instance, SECONDS.toNanos(peerSeconds), SECONDS.toMillis(peerWallSeconds), SECONDS.toNanos(ownSeconds));
+    return new Reading(
+        instance,
+        SECONDS.toNanos(peerSeconds),
+        SECONDS.toMillis(peerWallSeconds),
+        SECONDS.toNanos(ownSeconds));
   }
 
   private void advance(long seconds) {

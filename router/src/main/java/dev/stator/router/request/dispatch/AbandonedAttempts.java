@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * waits for the response. Only an attempt with both is rejected. A proxy can hide the close, so the
  * date alone counts after a long pause of this process.
  *
- * <p>If the router's clocks have missed the pause, an old request looks current. Its partition rejects
- * the first deadline and reports its time, or NTP has set the wall clock. Either way, a write takes effect only with a deadline
- * that is far from its date. The router then asks other machines whether it was paused.
+ * <p>If the router's clocks have missed the pause, an old request looks current. Its partition
+ * rejects the first deadline and reports its time, or NTP has set the wall clock. Either way, a
+ * write takes effect only with a deadline that is far from its date. The router then asks other
+ * machines whether it was paused.
  */
 final class AbandonedAttempts {
   /** Deduplication covers a wait of 20 seconds. The rest allows for a client clock that leads. */
@@ -29,7 +30,9 @@ final class AbandonedAttempts {
 
   private static final long STEP_MILLIS_MAX = 5_000;
 
-  /** Writes with skewed dates wait for one comparison in this period, unless deadlines step ahead. */
+  /**
+   * Writes with skewed dates wait for one comparison in this period, unless deadlines step ahead.
+   */
   private static final long COMPARISON_MILLIS = 60_000;
 
   /**
@@ -75,8 +78,11 @@ final class AbandonedAttempts {
   /** Checks a write of items, before each deadline that it is sent with. */
   void checkWrite(ApiRequest request, long notAfterMillis) {
     long signedSeconds = secondsOf(request.header("x-amz-date"));
-    if (notAfterMillis / 1_000 - signedSeconds > 2 * AGE_SECONDS_MAX && !isPlaceholder(signedSeconds)) {
-      compareClocksIfNeeded(new Comparison(TimeUnit.NANOSECONDS.toMillis(monotonicNanos.getAsLong()), notAfterMillis));
+    if (notAfterMillis / 1_000 - signedSeconds > 2 * AGE_SECONDS_MAX
+        && !isPlaceholder(signedSeconds)) {
+      compareClocksIfNeeded(
+          new Comparison(
+              TimeUnit.NANOSECONDS.toMillis(monotonicNanos.getAsLong()), notAfterMillis));
     }
     check(request, signedSeconds);
   }
@@ -105,7 +111,8 @@ final class AbandonedAttempts {
   }
 
   private void check(ApiRequest request, long signedSeconds) {
-    if (hiddenPauses.millisAfterPause.getAsLong() / 1_000 - signedSeconds > AGE_SECONDS_MAX && !isPlaceholder(signedSeconds)) {
+    if (hiddenPauses.millisAfterPause.getAsLong() / 1_000 - signedSeconds > AGE_SECONDS_MAX
+        && !isPlaceholder(signedSeconds)) {
       throw stoppedAfterPause();
     }
     if (Math.abs(nowSeconds() - signedSeconds) <= AGE_SECONDS_MAX || isPlaceholder(signedSeconds)) {
@@ -122,10 +129,10 @@ final class AbandonedAttempts {
   }
 
   private static RequestException stoppedAfterPause() {
- return new RequestException(
-          ErrorCode.INTERNAL_SERVER_ERROR,
-          "The request was stopped, because its date is not current and the router has been paused. Send it again. If this persists, check the client's clock.");
-}
+    return new RequestException(
+        ErrorCode.INTERNAL_SERVER_ERROR,
+        "The request was stopped, because its date is not current and the router has been paused. Send it again. If this persists, check the client's clock.");
+  }
 
   /**
    * No request waits from long before the router's start. The earlier of two estimates of that

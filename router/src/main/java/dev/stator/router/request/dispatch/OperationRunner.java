@@ -1,6 +1,5 @@
 package dev.stator.router.request.dispatch;
 
-import java.util.function.LongSupplier;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
@@ -36,6 +35,7 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -195,7 +195,8 @@ public final class OperationRunner {
 
   /** See {@link AbandonedAttempts.HiddenPauses}. */
   public void watchHiddenPauses(Runnable compareClocks, LongSupplier millisAfterPause) {
-    abandoned.watchHiddenPauses(new AbandonedAttempts.HiddenPauses(compareClocks, millisAfterPause));
+    abandoned.watchHiddenPauses(
+        new AbandonedAttempts.HiddenPauses(compareClocks, millisAfterPause));
   }
 
   /** Returns the lab's API faults, which the caller updates with each cluster map. */

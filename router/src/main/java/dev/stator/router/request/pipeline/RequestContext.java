@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import java.util.function.LongConsumer;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.fault.StrictRule;
@@ -14,6 +13,7 @@ import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,19 +1,19 @@
 package dev.stator.router.request.dispatch;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.error.RequestException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which dates count as old when the router's clocks have not followed the true time. */
 class AbandonedAttemptsTest {
@@ -38,7 +38,8 @@ class AbandonedAttemptsTest {
     wall = wall.plus(wallAdvance);
     nanos += uptime.toNanos();
 
-    assertEquals(rejected, isRejected(wall.minus(age), request -> attempts.checkOperation(request, false)));
+    assertEquals(
+        rejected, isRejected(wall.minus(age), request -> attempts.checkOperation(request, false)));
   }
 
   @ParameterizedTest
@@ -88,15 +89,20 @@ class AbandonedAttemptsTest {
     long startNanos = nanos;
     var attempts = new AbandonedAttempts(() -> wall.toEpochMilli(), () -> nanos);
     var known = new AtomicLong();
-    Runnable compare = () -> {
-      comparisons++;
-      known.set(hidden.isZero() ? 0 : start.plusNanos(nanos - startNanos).plus(hidden).toEpochMilli());
-    };
+    Runnable compare =
+        () -> {
+          comparisons++;
+          known.set(
+              hidden.isZero()
+                  ? 0
+                  : start.plusNanos(nanos - startNanos).plus(hidden).toEpochMilli());
+        };
     attempts.watchHiddenPauses(new AbandonedAttempts.HiddenPauses(compare, known::get));
     return attempts;
   }
 
-  private static boolean rejectsWrite(AbandonedAttempts attempts, Instant signed, Instant partitionClock) {
+  private static boolean rejectsWrite(
+      AbandonedAttempts attempts, Instant signed, Instant partitionClock) {
     long notAfterMillis = partitionClock.plusSeconds(10).toEpochMilli();
     return isRejected(signed, request -> attempts.checkWrite(request, notAfterMillis));
   }
