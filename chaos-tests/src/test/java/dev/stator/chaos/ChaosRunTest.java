@@ -74,7 +74,7 @@ class ChaosRunTest {
   @Soak
   @Test
   void aHiddenPauseMakesLeaseReadsStale() {
-    var result = attempt(30, "--servers --reads lease" + HIDDEN_PAUSE);
+    var result = attempt(15, "--servers --reads lease" + HIDDEN_PAUSE);
     assertEquals(ChaosRun.VIOLATED, result.exitCode(), result.output());
     assertTrue(
         result.output().contains("after a hidden pause returned overwritten"), result.output());
