@@ -1,5 +1,6 @@
 package dev.stator.chaos;
 
+import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.admin.AdminException;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;

@@ -1,5 +1,6 @@
 package dev.stator.chaos;
 
+import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.chaos.balancer.AggressiveBalancer;
 import dev.stator.chaos.balancer.BalancerCheck;
 import dev.stator.chaos.check.History;
@@ -89,7 +90,7 @@ final class Scenario implements AutoCloseable {
             .filter(part -> runs(options, part.workload()))
             .toList();
     this.keys = new KeyRotation(cluster, options.seed());
-    this.hiddenPauses = new HiddenPauseCheck(cluster);
+    this.hiddenPauses = new HiddenPauseCheck(cluster.topology().routerNames(), cluster::storeOnlyBy);
     this.restores = options.restores() ? new RestoreCheck(cluster, options, runLog) : null;
     boolean splits = options.reshapings().contains(Reshaping.SPLIT);
     this.cache =

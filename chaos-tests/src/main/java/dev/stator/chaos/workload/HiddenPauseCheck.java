@@ -1,9 +1,7 @@
-package dev.stator.chaos;
+package dev.stator.chaos.workload;
 
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.schedule.ClusterProbe;
-import dev.stator.chaos.workload.Answer;
-import dev.stator.chaos.workload.DynamoStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -20,8 +19,8 @@ import java.util.stream.IntStream;
  * router. The workloads rarely make such a read, because their clients are waiting for the router
  * or have left it.
  */
-final class HiddenPauseCheck {
-  static final String CHECKER = "hidden-pause";
+public final class HiddenPauseCheck {
+  public static final String CHECKER = "hidden-pause";
 
   /** Consecutive keys go to different tables, so the paused node leads some of their partitions. */
   private static final int KEYS = 16;
@@ -35,22 +34,27 @@ final class HiddenPauseCheck {
   /** Lets the reads reach the sockets of the paused router. */
   private static final Duration SEND_TIME = Duration.ofMillis(300);
 
-  private final ClusterUnderTest cluster;
+  private final List<String> routers;
+  private final IntFunction<DynamoStore> stores;
   private final List<String> staleKeys = new ArrayList<>();
   private int pauses;
   private int currentReads;
 
-  HiddenPauseCheck(ClusterUnderTest cluster) {
-    this.cluster = cluster;
+  /**
+   * @param stores creates a client of only the router at an index
+   */
+  public HiddenPauseCheck(List<String> routers, IntFunction<DynamoStore> stores) {
+    this.routers = routers;
+    this.stores = stores;
   }
 
   /** See {@link ClusterProbe#readAcross}. */
-  void run(String router, ClusterProbe.Step pause, ClusterProbe.Step resume)
+  public void run(String router, ClusterProbe.Step pause, ClusterProbe.Step resume)
       throws IOException, InterruptedException {
-    int number = cluster.topology().routerNames().indexOf(router);
+    int number = routers.indexOf(router);
     String prefix = "paused-" + pauses++ + "-";
-    try (var paused = cluster.storeOnlyBy(number);
-        var running = cluster.storeOnlyBy((number + 1) % cluster.topology().routers())) {
+    try (var paused = stores.apply(number);
+        var running = stores.apply((number + 1) % routers.size())) {
       // These writes also renew the leases, and show the leaders to the router.
       var written = write(paused, IntStream.range(0, KEYS).mapToObj(i -> prefix + i).toList(), OLD);
       pause.run();
@@ -98,7 +102,7 @@ final class HiddenPauseCheck {
     return results;
   }
 
-  Verdict judge() {
+  public Verdict judge() {
     return staleKeys.isEmpty()
         ? new Verdict.Pass("%d reads after %d pauses were current".formatted(currentReads, pauses))
         : new Verdict.Violation(
