@@ -1,7 +1,5 @@
 package dev.stator.replication.ratis;
 
-import org.apache.ratis.server.impl.DivisionTimeouts;
-import org.apache.ratis.server.impl.FollowerTimerHold;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.SharedProcess;
 import dev.stator.replication.memory.LogMemory;
@@ -38,6 +36,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.DivisionTimeouts;
+import org.apache.ratis.server.impl.FollowerTimerHold;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +84,7 @@ final class RatisLog implements EntryLog {
     this.electionTimeout =
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
     this.candidacy = new Candidacy(electionTimeout);
-    this.electionTimer =
-        new ElectionTimer(candidacy, group.getUuid(), backoff, shared);
+    this.electionTimer = new ElectionTimer(candidacy, group.getUuid(), backoff, shared);
     this.group = group;
     this.terms = new VoterTerms(server, group.getUuid(), () -> Objects.requireNonNull(division));
     this.calls = calls;
@@ -126,7 +125,9 @@ final class RatisLog implements EntryLog {
     }
   }
 
-  /** Fails if this process has the group's leader, because a new timer can fire before it is held. */
+  /**
+   * Fails if this process has the group's leader, because a new timer can fire before it is held.
+   */
   void beforePreVote() throws IOException {
     if (electionTimer.hasLocalLeader(term())) {
       throw new IOException("the leader of " + group + " runs in this process");

@@ -24,11 +24,7 @@ public final class ElectionTimer {
   private final @Nullable SharedProcess shared;
 
   public ElectionTimer(
-      
-      Candidacy candidacy,
-      UUID group,
-      ElectionBackoff backoff,
-      @Nullable SharedProcess shared) {
+      Candidacy candidacy, UUID group, ElectionBackoff backoff, @Nullable SharedProcess shared) {
     this.candidacy = candidacy;
     this.group = group;
     this.backoff = backoff;
