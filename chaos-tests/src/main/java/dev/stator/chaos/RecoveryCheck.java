@@ -1,12 +1,12 @@
 package dev.stator.chaos;
 
-import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.admin.AdminException;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.schedule.ClusterProbe;
 import dev.stator.chaos.fault.schedule.Fault;
+import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.client.HostPort;
 import dev.stator.client.operate.health.HealthProbe;
 import dev.stator.rpc.membership.MemberReport;

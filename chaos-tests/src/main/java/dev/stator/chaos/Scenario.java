@@ -1,6 +1,5 @@
 package dev.stator.chaos;
 
-import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.chaos.balancer.AggressiveBalancer;
 import dev.stator.chaos.balancer.BalancerCheck;
 import dev.stator.chaos.check.History;
@@ -17,6 +16,7 @@ import dev.stator.chaos.handshake.HandshakeCheck;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.CounterWorkload;
 import dev.stator.chaos.workload.DynamoStore;
+import dev.stator.chaos.workload.HiddenPauseCheck;
 import dev.stator.chaos.workload.IndexWorkload;
 import dev.stator.chaos.workload.RegisterWorkload;
 import dev.stator.chaos.workload.ScanWorkload;
@@ -90,7 +90,8 @@ final class Scenario implements AutoCloseable {
             .filter(part -> runs(options, part.workload()))
             .toList();
     this.keys = new KeyRotation(cluster, options.seed());
-    this.hiddenPauses = new HiddenPauseCheck(cluster.topology().routerNames(), cluster::storeOnlyBy);
+    this.hiddenPauses =
+        new HiddenPauseCheck(cluster.topology().routerNames(), cluster::storeOnlyBy);
     this.restores = options.restores() ? new RestoreCheck(cluster, options, runLog) : null;
     boolean splits = options.reshapings().contains(Reshaping.SPLIT);
     this.cache =
