@@ -1,5 +1,6 @@
 package dev.stator.replication.transport;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +102,7 @@ final class LaneConnector {
     try {
       result.complete(opened(opener.open(), replies));
     } catch (IOException | RuntimeException failure) {
+      UnexpectedExceptions.check("lane-setup", failure);
       LOG.debug("No lane: {}", failure.toString());
       failed(failure, replies);
       result.completeExceptionally(failure);
