@@ -44,7 +44,7 @@ def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, 
     with GET.load(stator, options.items) as load:
         method.warm_up([[load]], options.warmup)
         while True:
-            load.run(1, options.rate)  # so that the leases are current
+            load.run(1, options.rate)
             before = stator.total(FSYNCS)
             sample = load.run(options.seconds, options.rate)
             method.require_success([sample], GET.title)

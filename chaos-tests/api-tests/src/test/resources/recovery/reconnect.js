@@ -3,6 +3,7 @@
 //
 // Usage: node reconnect.js CA_FILE CLIENTS PORT=BASE64_REQUEST...
 const fs = require('node:fs');
+const { clearTimeout, setInterval, setTimeout } = require('node:timers');
 const tls = require('node:tls');
 
 const TIMEOUT_MILLIS = 5000;

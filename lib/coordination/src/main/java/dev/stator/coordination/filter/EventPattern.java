@@ -54,7 +54,7 @@ public final class EventPattern {
     }
   }
 
-  /** What must match inside an object's members: all queries, and one of each choice. */
+  /** The requirements on an object's members: all queries, and one of each choice. */
   private record Remainder(Collection<Query> queries, List<List<Remainder>> choices) {
     boolean isMatched() {
       boolean all = true;

@@ -31,7 +31,7 @@ public final class Projection {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Projection that && paths.equals(that.paths);
   }
 

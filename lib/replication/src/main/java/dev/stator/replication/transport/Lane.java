@@ -49,7 +49,7 @@ public final class Lane {
   /** The probe follows a silence of this fraction of the call timeout. */
   private static final int PROBE_DIVISOR = 25;
 
-  /** What a lane carries. Release 0.5.0 serves both types like {@link #APPENDS}. */
+  /** The kind of calls on a lane. Release 0.5.0 serves both types like {@link #APPENDS}. */
   enum Type {
     /** Both ends handle messages on the reading thread, under the {@link BlockedThreadReplacer}. */
     APPENDS(1),
@@ -133,7 +133,7 @@ public final class Lane {
   private volatile boolean ended;
 
   /**
-   * @param opening the call that opened the lane. Its timeout is that of {@link #call}
+   * @param opening has the address, the clock and the timeout of {@link #call}
    * @param hasMoved whether the peer's name now resolves to another address
    */
   Lane(

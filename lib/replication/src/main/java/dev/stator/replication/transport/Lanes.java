@@ -79,12 +79,19 @@ public final class Lanes {
 
   /** The socket is plain, because interrupting one of its writers would close a channel. */
   private Lane connect(String address, Lane.Type type) throws IOException {
-    var call = new PeerCall(address, clock, clock.getAsLong(), timeoutNanos);
+    // A handshake takes longer than a call if the CPU is short, and giving up would only add
+    // another.
+    var call = new PeerCall(address, clock, clock.getAsLong(), 2 * timeoutNanos);
     var connection = sockets.open(call, new Socket(Proxy.NO_PROXY));
     try {
       var _ = sockets.exchange(connection, call, Lane.KIND, type.request());
       var lane =
-          new Lane(connection, type, call, scheduler, () -> sockets.hasMoved(connection, address));
+          new Lane(
+              connection,
+              type,
+              new PeerCall(address, clock, call.startedNanos(), timeoutNanos),
+              scheduler,
+              () -> sockets.hasMoved(connection, address));
       threads.execute(() -> read(lane, type));
       return lane;
     } catch (IOException | RuntimeException failed) {

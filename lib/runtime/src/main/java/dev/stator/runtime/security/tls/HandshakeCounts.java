@@ -19,7 +19,7 @@ public final class HandshakeCounts {
     REGION
   }
 
-  /** How a handshake ended. */
+  /** The result of a handshake. */
   public enum Result {
     FULL,
     RESUMED,
