@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListState implements ReplicatedState<String> {
   public volatile boolean fitToLead = true;
+  public volatile boolean mayConfirmReads = true;
 
   /** Set to false before a stop, to lose what a crash would lose. */
   volatile boolean flushes = true;
@@ -297,5 +298,10 @@ public final class ListState implements ReplicatedState<String> {
   /** Runs a step after an entry's commands have left the queue, and before it is appended. */
   void beforeStamp(Runnable step) {
     beforeStamp = step;
+  }
+
+  @Override
+  public boolean mayConfirmReads() {
+    return mayConfirmReads;
   }
 }

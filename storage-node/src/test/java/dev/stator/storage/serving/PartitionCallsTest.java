@@ -23,6 +23,7 @@ import dev.stator.proto.item.RangeRead;
 import dev.stator.proto.item.ReplicaVersion;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.VoterTerm;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
@@ -310,6 +311,28 @@ class PartitionCallsTest {
     assertEquals(16, partition.readsServed());
     assertEquals(new StorageReply.Overloaded(), replies.getLast().getNow(null));
     assertEquals(0, memory.usedBytes());
+  }
+
+  @Test
+  void theStepsOfAStrongReadShareItsCallersTermAndItsConfirmation() {
+    var context =
+        new CallContext() {
+          @Override
+          public VoterTerm voterTerm() {
+            return new VoterTerm("n2", 7);
+          }
+        };
+    var key = Commands.put("cold", 1).rowKey();
+    var get = new StorageCall.Get(TestReplica.ID, Commands.TABLE.tableId(), key, true);
+    var _ = partition.call(get, context);
+    log.strongReads().getFirst().confirmed(5);
+    pool.remove().run();
+    var _ = partition.call(get, CallContext.NONE);
+
+    var reads = log.strongReads();
+    assertEquals(List.of(5L, 5L, 0L), reads.stream().map(read -> read.confirmedTerm()).toList());
+    assertEquals(List.of(7L, 7L, 0L), reads.stream().map(read -> read.termOf("n2")).toList());
+    assertEquals(0, reads.getFirst().termOf("n3"));
   }
 
   @Test

@@ -98,7 +98,7 @@ class ValidationTest {
             .message();
     assertTrue(
         message.matches(
-            "1 validation error detected: Value '\\{abc=\\[.+]}' at 'requestItems' failed to satisfy constraint: Map"
+            "1 validation error detected: Value '\\{abc=\\[.+\\.{3}' at 'requestItems' failed to satisfy constraint: Map"
                 + " value must satisfy constraint: \\[Member must have length less than or equal to 25, Member must"
                 + " have length greater than or equal to 1]"),
         message);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Reads on a leader whose log commits only when the test says so. */
@@ -44,20 +45,43 @@ class StrongReadsTest {
         public void append(long term, byte[] entry, Receipt receipt) {
           entries.add(entry);
         }
+
+        @Override
+        public boolean hasMajority(long term, Predicate<String> agrees) {
+          return true;
+        }
       };
   private long nanos;
-  private final Replica<String> replica =
-      new Replica<>(
-          new ListState(new ListState.Disk(), Map.of()),
-          log,
-          new ReplicaContext(
-              LeaseTimes.of(Duration.ofSeconds(1), false),
-              () -> new Moment(nanos, nanos, nanos),
-              Runnable::run,
-              Runnable::run,
-              (_, _) -> {},
-              () -> 1,
-              SharedLinger.none()));
+  private final ListState state = new ListState(new ListState.Disk(), Map.of());
+  private Replica<String> replica = replica(/* quorumReads= */ false);
+
+  private Replica<String> replica(boolean quorumReads) {
+    return new Replica<>(
+        state,
+        log,
+        new ReplicaContext(
+            LeaseTimes.of(Duration.ofSeconds(1), quorumReads),
+            () -> new Moment(nanos, nanos, nanos),
+            Runnable::run,
+            Runnable::run,
+            (_, _) -> {},
+            () -> 1,
+            SharedLinger.none()));
+  }
+
+  @Test
+  void aStateThatMayNotConfirmReadsNeedsAnEntryDespiteAMajority() {
+    replica = replica(/* quorumReads= */ true);
+    replica.ready();
+    commitSlowly(0);
+    assertEquals(new Reading.Value<>(1), replica.read(() -> 1).getNow(null));
+
+    state.mayConfirmReads = false;
+    var read = replica.read(() -> 2);
+    assertFalse(read.isDone());
+    commitSlowly(1);
+    assertEquals(new Reading.Value<>(2), read.getNow(null));
+  }
 
   @Test
   void withoutALeaseOnlyAnEntrySentAfterTheReadConfirmsIt() {
